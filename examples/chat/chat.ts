@@ -61,7 +61,8 @@ const make = Effect.gen(function*() {
       )
     )
 
-  // Follows who is typing in a room. It ignores gaps, because a lost announcement does no harm.
+  // Follows who is typing in a room. The subscription ignores gaps (reports of lost messages), because a lost
+  // announcement does no harm.
   const typingIn = Effect.fnUntraced(function*(room: string) {
     const signals = yield* typing.channel(room).subscribe({ onGap: () => Effect.void })
     return Stream.map(signals, ({ payload: user }): Update => ({ _tag: "Typing", user }))

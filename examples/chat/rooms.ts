@@ -20,8 +20,8 @@ export const Rooms = DurableEntity.make(Room, {
 })
 
 /**
- * The id of the process that hosts each room. After a crash, the old host stays listed for a moment, so readers use the
- * entry with the latest `since`.
+ * The process id (pid) of the host of each room. After a crash, the old host stays listed for a moment, so readers use
+ * the entry with the latest `since`.
  */
 export class Hosts extends Presence.Service<Hosts>()("chat/Hosts", {
   key: Schema.Struct({ room: Name, since: Schema.Int }),

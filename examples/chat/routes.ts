@@ -24,7 +24,7 @@ const refuse = (error: Failure) => {
 
 /**
  * Adds a POST route. Its handler is uninterruptible, so that a stopping process still completes its requests. This
- * matters during a deploy, when a call can wait for seconds while its room moves to another process.
+ * matters during a deploy, when a request can wait for seconds while its room moves to another process.
  */
 const post = <A>(path: `/${string}`, body: Schema.Codec<A>, handle: (body: A) => Effect.Effect<void, Failure>) =>
   HttpRouter.add(

@@ -1,4 +1,4 @@
-/** The settings of the chat. They are a reference with defaults, so that tests can replace them. */
+/** The settings of the chat. They are a `Context.Reference` with defaults, so that tests can replace them. */
 import { Context } from "effect"
 
 export const defaults = {

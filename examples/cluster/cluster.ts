@@ -231,8 +231,8 @@ export const layer = (protocol: Name, nodes: number) =>
         yield* send(name, pid, signal)
       })
 
-      // Starts a shell that resumes the process when the standard input of that shell closes, as it does when the demo
-      // ends. A paused process cannot notice the end of the demo itself.
+      // Makes sure that a paused process does not outlive the demo, whose end it cannot notice. A helper shell waits
+      // until its standard input closes, which happens when the demo ends, and then resumes the process.
       const guard = (pid: number) =>
         spawner.spawn(
           ChildProcess.make("sh", ["-c", "read -r line; kill -s CONT \"$0\"", String(pid)], { stdin: "pipe" })

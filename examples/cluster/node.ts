@@ -1,5 +1,6 @@
 /**
- * One process of the demo: a node on UDP that reports its members, the events of the rumor, and the write.
+ * One process of the demo: a node on UDP that reports its members, the events of the demo's rumor, and the arrival of
+ * the demo's one write to a replicated map.
  *
  *     node node.ts NAME PORT PROTOCOL NODES [SEED...]
  *
@@ -60,8 +61,8 @@ const members = Stream.unwrap(Effect.map(Membership, (membership) => {
 }))
 
 /**
- * Reports that the write has arrived, and how many entries anti-entropy has brought. It polls that metric for 10 s,
- * because the node counts an entry only when the exchange has ended.
+ * Reports that the write has arrived, and how many entries anti-entropy has brought. The number comes from a metric,
+ * which the stream polls for 10 s, because the node counts an entry only after the anti-entropy exchange has ended.
  */
 const write = (node: string) =>
   Stream.unwrap(Effect.map(Flags, ({ changes }) => Stream.take(changes, 1))).pipe(

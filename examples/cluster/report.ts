@@ -37,7 +37,10 @@ export const RumorEvent = Schema.Union([Heard, HeardAgain, LostInterest, Repaire
 
 export type RumorEvent = typeof RumorEvent.Type
 
-/** The map has the write. `repairedEntries` counts the entries that anti-entropy has brought to this process. */
+/**
+ * The demo's write has reached this process's copy of the replicated map. `repairedEntries` counts the entries that
+ * anti-entropy has brought to this process.
+ */
 export const Has = Schema.TaggedStruct("Has", { repairedEntries: Schema.Int })
 
 /** A message from a process. */

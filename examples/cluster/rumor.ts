@@ -1,9 +1,10 @@
 /**
  * Rumor mongering in slow motion, with a report of each event.
  *
- * The strategy is that of the library, with feedback and a counter of 1 (Demers et al. 1987, Table 1). In each round, a
- * node that spreads the rumor tells one random peer. If that peer knew the rumor already, the node loses interest. So
- * the rumor often dies out before it has reached all nodes, and anti-entropy then brings it to the rest.
+ * The demo uses the library's `RumorMongering`, in the variant "feedback, counter, k = 1" (Demers et al. 1987, Table
+ * 1). In each round, a node that spreads the rumor tells one random peer. If that peer knew the rumor already, the node
+ * loses interest, which means that it stops spreading the rumor. So the rumor often dies out before it has reached all
+ * nodes, and anti-entropy then brings it to the rest.
  */
 import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
 import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
@@ -17,8 +18,9 @@ const topic = "demo/rumor"
 const roundInterval = 600
 
 /**
- * Returns the option `broadcast` of a node. Anti-entropy normally includes a rumor after 1 s, so it would overtake a
- * rumor in slow motion. Here it waits for as many rounds as a rumor usually lives: 8 rounds with 8 nodes.
+ * Returns the option `broadcast` of a node. Anti-entropy normally begins to repair a rumor when the rumor is 1 s old,
+ * so it would overtake a rumor in slow motion. Here anti-entropy waits for as many rounds as a rumor usually lives: 8
+ * rounds with 8 nodes.
  */
 export const broadcastOptions = (nodes: number) => {
   const rounds = Math.ceil(2 * Math.log2(nodes)) + 2
@@ -37,7 +39,8 @@ export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent)
 
   const make: Strategy["make"] = (host) => {
     // Normally the rounds of two nodes begin at different times. Here, all nodes count them from the publication of the
-    // rumor, as in a textbook. Their clocks differ by the latency, so a copy can arrive just before its round.
+    // rumor, as in a textbook. Their estimates of that time differ by the latency, so a copy can arrive just before its
+    // round begins. Adding 0.25 assigns such a copy to the right round.
     let localPublishTime = 0
     const round = () => Math.floor((host.now - localPublishTime) / roundInterval + 0.25)
     const instance = mongering.make(withRound(host, round))
@@ -71,8 +74,8 @@ export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent)
 
   yield* broadcast.subscribe(topic, {
     strategy: { ...mongering, make },
-    // Report a rumor that the strategy has not seen as repaired. A node delivers a rumor from anti-entropy without
-    // giving it to the strategy, and so does not spread that rumor.
+    // If the strategy has not seen the rumor, anti-entropy has brought it, so report it as repaired. A node delivers
+    // such a rumor without giving it to the strategy, and so does not spread it.
     onRumor: ({ localPublishTime }) => {
       if (arrivedIn !== undefined) return
       report({ _tag: "Repaired", round: Math.floor((broadcast.now() - localPublishTime) / roundInterval) })
@@ -80,7 +83,7 @@ export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent)
   })
 })
 
-/** Returns a host that differs only in the number of the current round. */
+/** Wraps the `Host`, through which a strategy uses its node, and replaces only the number of the current round. */
 const withRound = (host: Host, round: () => number): Host =>
   new Proxy(host, {
     get: (_, key) => {

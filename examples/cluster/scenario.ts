@@ -192,7 +192,7 @@ export const rumor = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
   const share = () => `${knowing.size} of ${names.length}`
   const waitingRow = (): Row => ({ text: spreading.size > 0 ? "" : "waiting for anti-entropy", color: "dim", at: [] })
 
-  /** Prints a row of a round. Only the first row of a round names it. */
+  /** Prints a row of a round. Only the first row of each round has a label, such as "round 3". */
   const printIn = (round: number, row: Row) => {
     const label = round === labeledRound ? "" : `round ${round}`
     labeledRound = round

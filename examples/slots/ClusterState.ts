@@ -71,7 +71,7 @@ const make = Effect.gen(function*() {
       claims: merge(state.claims, view.claims)
     }])
 
-  // The gossip has two parts: publish this node's view, and merge the view of each member into it.
+  // The gossip has two parts: publish this node's view, and merge the view of each member into this node's view.
   yield* SubscriptionRef.changes(state).pipe(Stream.changes, Stream.runForEach(views.set), Effect.forkScoped)
   yield* membership.changes.pipe(
     Stream.map((event) => event._tag === "Conflict" ? Option.none() : views.of(event.member)),
@@ -83,7 +83,10 @@ const make = Effect.gen(function*() {
     self,
     isRestarted: Option.isSome(stored),
     get: SubscriptionRef.get(state),
-    /** The claim to the slots of this node's pair. It says which of the two is the primary. */
+    /**
+     * The claim to the slots of this node's pair. A pair is a primary and its replica, and the claim says which of the
+     * two nodes is the primary.
+     */
     ownClaim: Effect.map(SubscriptionRef.get(state), ({ claims }) => claimOfPair(claims, self)),
     /** Whether a node is FAIL (declared dead), has left, or is unknown. PFAIL (only suspected) does not count. */
     isDown: (name: Name) => !Option.exists(Option.fromUndefinedOr(membership.getUnsafe(name)), isLive),

@@ -21,7 +21,7 @@ import * as Stream from "effect/Stream"
 import { ClusterState } from "./ClusterState.ts"
 import type { Name } from "./slots.ts"
 
-/** The primary has restarted. Its replica must keep its own keys, and take over. */
+/** The primary has restarted, and so has lost its keys. Its replica must keep its own keys, and take over. */
 class KeysLost extends Schema.TaggedError<KeysLost>()("KeysLost", {}) {}
 
 /** A primary sends all its entries, then `Copied`, and then the entry of each write. */
@@ -38,8 +38,9 @@ const maxBacklog = 1000
 const make = Effect.gen(function*() {
   const { isRestarted, ownClaim, self } = yield* ClusterState
   const client = yield* MemberRpc.client(Replication)
-  // The keys are `undefined` in a new process. This differs from an empty map, because the other node of the pair may
-  // still have them.
+  // The keys are `undefined` in a new process. `undefined` means "not known yet", while an empty map means "there are
+  // no keys". The difference matters, because the partner of this node (its primary or replica) may still have the
+  // keys.
   let entries: Map<string, string> | undefined
   let backlog: Queue.Queue<Update, Cause.Done> | undefined
 

@@ -86,8 +86,8 @@ const info = Effect.gen(function*() {
 })
 
 /**
- * The reply to `CLUSTER INFO`. The state is `ok` while this node reaches a majority, even if one pair is down, because
- * the other pairs still serve their slots.
+ * The reply to `CLUSTER INFO`. The state is `ok` while this node reaches a majority, even if a primary and its replica
+ * are both down, because the other primaries still serve their slots.
  */
 const clusterInfo = Effect.gen(function*() {
   const { currentEpoch } = yield* ClusterState.use(({ get }) => get)
@@ -125,6 +125,6 @@ export const execute = Effect.fnUntraced(function*(words: ReadonlyArray<string>)
   if (is("CLUSTER SLOTS", 0)) return yield* clusterSlots
   if (is("CLUSTER NODES", 0)) return Resp.bulk(yield* clusterNodes)
   if (is("CLUSTER KEYSLOT", 1)) return Resp.integer(slotOf(words[2]!))
-  // `redis-cli` asks for `COMMAND DOCS` when it starts, and uses its own help after this error
+  // `redis-cli` also gets this error when it asks for `COMMAND DOCS` at its start. It then uses its built-in help.
   return Resp.error(`ERR unknown command or wrong arguments. This example knows: ${usage}`)
 })

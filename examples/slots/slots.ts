@@ -55,6 +55,8 @@ export const claimOfSlot = (claims: ReadonlyArray<Claim>, slot: number): Claim =
 export const claimOfPair = (claims: ReadonlyArray<Claim>, name: Name): Claim =>
   claims.find(({ primary }) => primary === name || primary === partnerOf(name))!
 
-/** For each range, the claim with the higher epoch wins. So the order in which claims arrive does not matter. */
+/**
+ * For each range, the claim with the higher epoch wins. The result is the same in whichever order the claims arrive.
+ */
 export const merge = (known: ReadonlyArray<Claim>, heard: ReadonlyArray<Claim>): ReadonlyArray<Claim> =>
   known.map((claim) => heard.find(({ epoch, first }) => first === claim.first && epoch > claim.epoch) ?? claim)

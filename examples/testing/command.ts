@@ -168,7 +168,7 @@ export const command = Command.make("example:testing", flags, program).pipe(
   and clocks are wrong.
 
     by view     Each node decides by its own view of the members. All tests of this version
-                pass (testing.test.ts), but the search finds a run with two leaders.
+                pass (testing.system.test.ts), but the search finds a run with two leaders.
     by lease    A node leads only while a majority has promised to vote for no other node.
                 It withstands that run and all others.
 

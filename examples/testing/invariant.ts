@@ -6,7 +6,8 @@ import { Leader } from "./leader.ts"
 /**
  * Returns the nodes that consider themselves the leader.
  *
- * If a node is paused, this function waits until it resumes. The node then answers before it has received any message.
+ * If a node is paused, this function waits until it resumes. The node then answers before it has received any message,
+ * so its answer rests on what it knew before the pause.
  */
 export const leaders = (sim: Simulation.Simulation<Leader>): Effect.Effect<ReadonlyArray<string>> =>
   Effect.filter(sim.running(), (name) =>

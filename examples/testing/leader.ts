@@ -64,7 +64,10 @@ export const layerByView = (options: Options): Layer.Layer<Leader, never, Member
 // the second version
 // -----------------------------------------------------------------------------
 
-/** How long a node may lead after making a bid that wins a majority, measured by its own clock. */
+/**
+ * How long a node may lead if its "bid" (its request for votes) wins a majority. The time counts from the bid, on the
+ * node's own clock.
+ */
 const lease = Duration.toMillis("3 seconds")
 
 /**
@@ -90,8 +93,8 @@ const now = Effect.map(Clock.monotonicTimeNanos, (nanos) => Number(nanos) / 1_00
  * A node leads while a majority has promised to vote for no other node.
  *
  * The candidate bids repeatedly. Each node votes for the latest bid of its candidate, as soon as its last promise
- * allows it. A bid is always older than its votes. The lease therefore ends before the promises of the voters do, even
- * if messages are slow.
+ * allows it. The lease counts from the bid, and each promise counts from a vote, which comes after that bid. The lease
+ * therefore ends before the promises of the voters do, even if messages are slow.
  *
  * A process can still pause after it has checked that it leads, and act when there is already a new leader. So systems
  * outside the cluster must detect this, or must tolerate repeated actions.

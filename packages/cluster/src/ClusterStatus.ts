@@ -71,7 +71,7 @@ export class ClusterStatus extends Context.Service<ClusterStatus, {
    * that shuts down gracefully keeps each shard until its calls have ended.
    */
   readonly isReplaced: (member: string) => Effect.Effect<boolean>
-  /** Waits until a member is no registered runner. Its shards may not have new owners yet. */
+  /** Waits until a member is not registered as a runner. Its shards may not have new owners yet. */
   readonly awaitUnregistered: (member: string) => Effect.Effect<void>
 }>()("@effect-gossip/cluster/ClusterStatus") {}
 
@@ -113,7 +113,7 @@ const make = Effect.gen(function*() {
   const { logLoss, logReturn, recordMoves } = yield* ShardStatus.make(shards)
 
   const add = (ids: ReadonlyArray<ShardId>) => {
-    // Publish nothing for an empty result. A runner that waits for a lock gets one ten times per second.
+    // Publish nothing for an empty result. A runner that waits for a lock gets an empty result ten times per second.
     if (ids.length === 0) return Effect.void
     for (const id of ids) shards.add(String(id))
     return Effect.andThen(isChanged.open, logReturn)

@@ -191,8 +191,8 @@ export const protocol: Layer.Layer<never, GossipError<InvalidOption>> = Swim.lay
  *
  * **Details**
  *
- * All nodes share one `EntityStore`, which survives their crashes. `Fault.storeOutage` makes it late or absent, together
- * with the lease store. With `store: "entities"`, that fault leaves the leases alone.
+ * All nodes share one `EntityStore`, which survives their crashes. `Fault.storeOutage` makes this store and the lease
+ * store slow or unreachable. With `store: "entities"`, that fault leaves the leases alone.
  *
  * @category layers
  * @since 0.1.0

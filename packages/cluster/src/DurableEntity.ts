@@ -24,7 +24,8 @@
  * timer: see {@link Timer}.
  *
  * The result of a call is unknown after a timeout, an interruption, `StoreUnavailable` or `CallExpired`. The same holds
- * for the other errors of Effect Cluster, such as `MailboxFull`, because they can answer a repeat.
+ * for the other errors of Effect Cluster, such as `MailboxFull`, because the cluster may have repeated the call after
+ * an attempt that has taken effect.
  *
  * A call with `discard` has no reply, so a crash, a move or an outage can lose it. It is also dropped if a later call
  * of its process overtakes it, for example in a middleware.
@@ -144,7 +145,8 @@ export interface Reader<S, E = never, R = never> {
    * The stored state of an entity, and then the state after each change. A deletion gives the initial state.
    *
    * The stream can skip states, but never goes back, and always ends up at the latest one. It goes on through crashes,
-   * deploys and outages of the store. It is shared, and fails, as the stream of `follow` does.
+   * deploys and outages of the store. As with `follow`, the readers in one process share one stream from the runner,
+   * and the same errors can occur.
    */
   states(id: string): Stream.Stream<S, PersistenceError | EntityNotAssignedToRunner, R>
 
@@ -166,10 +168,11 @@ export interface Reader<S, E = never, R = never> {
    * Reads one page of the entities of this type from the store, with their states. It loads no entity.
    *
    * Entities that are deleted, or were never changed, are absent. The order of ids is fixed: for letters and digits, it
-   * is that of ASCII. Each page shows its own moment, so an entity that exists all the time is on exactly one page.
+   * is that of ASCII. The pages are read at different moments. An entity that exists during the whole listing is on
+   * exactly one page.
    *
-   * It uses the store of `toLayer` in this process, or else the `EntityStore` in its context. Without both, it dies. It
-   * fails with the reason `StoreUnavailable` after `timeout`.
+   * It uses the store of `toLayer` in this process, or else the `EntityStore` in its context. If neither exists, it
+   * dies. It fails with the reason `StoreUnavailable` after `timeout`.
    */
   list(options?: ListOptions): Effect.Effect<Page<S>, PersistenceError, R>
 }

@@ -181,8 +181,8 @@ const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
           const { entityId } = yield* Entity.CurrentAddress
           const scope = yield* Effect.scope
           let current: Scope.Closeable | undefined
-          // Track each value in its own child scope, and close the previous scope only after that has succeeded. So an
-          // entity stays listed with its last valid value, and is never listed after it has stopped.
+          // Track each value in its own child scope, and close the previous scope only after the new value is tracked.
+          // So an entity stays listed with its last valid value, and is never listed after it has stopped.
           const set = Effect.fnUntraced(function*(value: V) {
             const next = yield* Scope.fork(scope)
             yield* Effect.onError(

@@ -7,8 +7,8 @@
  * do not call the operations. Read their contracts only if you write a store of your own.
  *
  * With local discovery, the default is a SQLite file that the processes of the cluster share. A process logs its path.
- * Anywhere else, a durable entity without a store fails at the start with `InvalidOption`. So does an application that
- * builds one of these layers, but does not give it to all durable entities.
+ * Anywhere else, a durable entity without a store fails at the start with `InvalidOption`. The start also fails if an
+ * application builds one of these layers, but does not give it to all durable entities.
  *
  * **Details**
  *
@@ -121,9 +121,9 @@ export const layerSqlWith = (
  *
  * The store never takes part in a transaction of the application.
  *
- * With PostgreSQL, it works through every mode of a pooler, and through a failover to a synchronous standby. It keeps one
- * connection of the pool, if the pool has at least five. The database needs the encoding `UTF8`, and
- * `synchronous_commit` must stay `on`. Each default isolation level works.
+ * With PostgreSQL, it works through every mode of a pooler, and through a failover to a synchronous standby. It keeps
+ * one connection of the pool, if the pool has at least five. The database needs the encoding `UTF8`, and
+ * `synchronous_commit` must stay `on`. The store works with any default isolation level.
  *
  * With SQLite, each commit reaches the disk. The store waits for other writers without blocking the event loop.
  *

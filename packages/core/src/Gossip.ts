@@ -94,16 +94,16 @@ export const Options = Schema.Struct({
     ),
     []
   ),
-  /** With `byo`, the node needs a `Discovery`. */
+  /** With `byo` ("bring your own"), the application must provide a `Discovery`. */
   discovery: Schema.optional(Schema.Literal("byo")),
-  /** With `byo`, the node needs a `ReplicaStore`. */
+  /** With `byo`, the application must provide a `ReplicaStore`. */
   store: Schema.optional(Schema.Literal("byo")),
   /** Name of the cluster. A node ignores nodes of other clusters. Default: `default`. */
   cluster: withDefault(ClusterName, "default"),
   /**
    * The availability zone or region of the node: 1 to 64 bytes without white space. Default: none. With the default
-   * strategy, a payload enters each other zone about once, and the node prefers peers of its own zone. The zone takes its
-   * length plus 7 bytes of the space for `metadata`.
+   * strategy, a broadcast message is sent into each other zone about once, and the node prefers peers of its own zone.
+   * The zone reduces the space for `metadata` by its length plus 7 bytes.
    */
   zone: Schema.optional(Zone),
   /**
@@ -213,7 +213,7 @@ export type Services =
   | Presence.PresenceLists
 
 /**
- * The services that a node needs: a transport, a membership protocol, and each part that an option calls `byo`.
+ * The services that a node needs: a transport, a membership protocol, and each service whose option is set to `byo`.
  *
  * @category models
  * @since 0.1.0
@@ -242,8 +242,9 @@ export type StartError =
  *
  * **Details**
  *
- * Settings are options, and parts are layers. The node needs a transport and a membership protocol: `Swim.layer`,
- * `Heartbeat.layer` or `ClusterBus.layer`. It also uses each of the following services if you provide it:
+ * You pass settings as options, and provide the exchangeable services of a node (its parts) as layers. The node needs a
+ * transport and a membership protocol: `Swim.layer`, `Heartbeat.layer` or `ClusterBus.layer`. It also uses each of the
+ * following services if you provide it:
  *
  * - `Discovery`: where the node finds seeds
  * - `ReplicaStore`: where replicated data is stored
@@ -311,8 +312,8 @@ const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>
     : Layer.effect(Transport, SealedTransport.make({ keys: keys ?? [], mode: sealing }))
 
 /**
- * Like {@link layer}, but reads the options from `Config`, for example from `Gossip.config`. The values are known only at
- * the start, so the layer fails with `InvalidOption` if a part that is called `byo` is missing.
+ * Like {@link layer}, but reads the options from `Config`, for example from `Gossip.config`. The values are known only
+ * at the start, so the layer fails with `InvalidOption` if an option is `byo` but its service is not provided.
  *
  * @category layers
  * @since 0.1.0
@@ -431,8 +432,8 @@ export const provideNode: {
   2,
   <A, E, R, E2, R2>(application: Layer.Layer<A, E, R>, node: Layer.Layer<Readiness, E2, R2>) =>
     asApplication((build) =>
-      // Keep the node unready until this build ends. A node that starts inside this build does that by itself, but a
-      // shared node may have been started by another application.
+      // Keep the node unready until this build ends. A node that starts inside this build waits for the build by
+      // itself. The call is needed for a shared node, which another application may have started.
       Layer.provideMerge(application, Layer.tap(node, (services) => build.hold(Context.get(services, Readiness))))
     )
 )

@@ -7,11 +7,12 @@
  * | `GET /api/overview`     | the data that the page shows, or 503 with a reason                    |
  * | `POST /api/propagation` | 204 after one measurement of the propagation time, or 503             |
  *
- * Each route needs the right to read from `GossipHttp.makeGuard`: the token, or a request to a loopback listener
- * without one. A link can carry the token as `#token=TOKEN`, in URL encoding. The browser keeps it until the tab closes.
+ * `GossipHttp.makeGuard` checks each request for read access. If a token is set, the request must carry it. Otherwise
+ * the server must listen on loopback. A link can carry the token as `#token=TOKEN`, in URL encoding. The browser keeps
+ * it until the tab closes.
  *
- * If a request fails or an answer is 5 s late, the page turns grey and shows the age of its data. Each answer contains the
- * member list of each node, so its size grows with the square of their number.
+ * If a request fails or an answer is 5 s late, the page turns grey and shows the age of its data. Each answer contains
+ * the member list of each node, so its size grows with the square of the number of members.
  *
  * **Example** (The dashboard at `http://localhost:8080/dashboard`)
  *
@@ -75,8 +76,8 @@ export interface Source<R = never> {
   /** Runs only while a page is open. All pages share a result for half a second. */
   readonly overview: Effect.Effect<Overview.Document, { readonly message: string }, R>
   /**
-   * Measures the propagation time, so that a later overview contains the result. It runs when a user presses the button,
-   * and all pages share a run for one second. Without it, the page has no such button.
+   * Measures the propagation time, so that a later overview contains the result. It runs when a user presses the
+   * button, and all pages share a run for one second. If this field is absent, the page has no such button.
    */
   readonly measure?: Effect.Effect<unknown, { readonly message: string }, R> | undefined
 }

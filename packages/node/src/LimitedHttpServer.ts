@@ -1,7 +1,8 @@
 // The types of this module name `node:http`. Since TypeScript 6, a project loads the types of Node only on request.
 /// <reference types="node" preserve="true" />
 /**
- * An HTTP server from which strangers cannot crowd out other clients. `NodeGossip` uses it for its own routes.
+ * An HTTP server that limits connections and requests, so that a flood from one client cannot lock out the others.
+ * `NodeGossip` uses it for its own routes.
  *
  * **When to use**
  *
@@ -24,8 +25,9 @@ const maxRequestsPerConnection = 16
  * Returns a subclass of `IncomingMessage` that closes a connection at its first request above the limit.
  *
  * Destroying the socket is not enough. Node would still parse all requests of the current chunk, and a chunk of 64 kB
- * blocks the process for 0.1 s. Only a request for an upgrade stops the parser, so the class marks the request as one.
- * The server has no listener for upgrades, and therefore closes the connection.
+ * blocks the process for 0.1 s. Only a request for a protocol upgrade (as for a WebSocket) stops the parser, so the
+ * class marks the excess request as an upgrade. Node then closes the connection, because the server has no listener for
+ * upgrades.
  */
 const limitRequests = (Request: typeof Http.IncomingMessage): typeof Http.IncomingMessage => {
   const counts = new WeakMap<Net.Socket, number>()
@@ -44,8 +46,9 @@ const limitRequests = (Request: typeof Http.IncomingMessage): typeof Http.Incomi
  *
  * **Details**
  *
- * At the limit, a new connection displaces an old one, by the rule of `Transport.HandshakeLimit`. A connection whose
- * complete request waits for its answer is displaced last.
+ * At the limit, a new connection displaces the oldest one. If a host has more than 32 connections, the host with the
+ * most loses its oldest one instead (`Transport.HandshakeLimit`). A connection whose complete request waits for its
+ * answer is displaced last.
  *
  * @category constructors
  * @since 0.1.0

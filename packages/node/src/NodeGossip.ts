@@ -1,8 +1,8 @@
 /**
  * One layer for a whole node: transport, membership, discovery, protection and stores.
  *
- * Without any variable, the processes of one user on one machine form a cluster. In production, `GOSSIP_*` variables
- * configure the same program.
+ * Without any environment variable, the processes of one user on one machine form a cluster. In production, `GOSSIP_*`
+ * variables configure the same program.
  *
  * **Example** (A job that one of the processes runs)
  *
@@ -52,13 +52,13 @@ export type DiscoveryChoice = "local" | "seeds" | "sql" | "kubernetes" | "byo" |
 export type LeaseStoreChoice = "sql" | "kubernetes" | "byo" | undefined
 
 /**
- * The options of `Gossip.layer`, and those below. A missing option comes from its variable through `Config`, for example
- * `leaseStore` from `GOSSIP_LEASE_STORE`. Lists are separated by commas. If an option hides its variable, the node warns.
- * The guide to deploying has the rules for their values. `broadcast`, `replication`, `metadata` and
- * `defectRetryPolicy` have no variables.
+ * The options of `Gossip.layer`, and those below. A missing option comes from its variable through `Config`, for
+ * example `leaseStore` from `GOSSIP_LEASE_STORE`. Lists are separated by commas. If an option and its variable have
+ * different values, the option wins, and the node warns. The guide to deploying has the rules for the values of
+ * variables. `broadcast`, `replication`, `metadata` and `defectRetryPolicy` have no variables.
  *
- * The type parameters are the values of `discovery`, `leaseStore` and `store`. By default, they are the values that add
- * no {@link Requirements}.
+ * The type parameters are the values of `discovery`, `leaseStore` and `store`. Their defaults allow only those values
+ * for which the application provides no service (see {@link Requirements}).
  *
  * @category options
  * @since 0.1.0
@@ -68,7 +68,10 @@ export interface Options<
   L extends LeaseStoreChoice = "kubernetes" | undefined,
   S extends Gossip.Choice = undefined
 > extends Omit<Gossip.Options<undefined, S>, "name" | "discovery"> {
-  /** Name of the node. Only certificates need a fixed one. Default: host name, process id and a random part. */
+  /**
+   * Name of the node. A fixed name is necessary only if it must match a TLS certificate. Default: host name, process id
+   * and a random part.
+   */
   readonly name?: string | undefined
   /**
    * How the node finds the others.
@@ -89,35 +92,42 @@ export interface Options<
   /** The port to bind, or 0 for a free one. Default: 7946 with seeds or your own `Discovery`, otherwise 0. */
   readonly port?: number | undefined
   /**
-   * The address at which peers reach this node: see `UdpTransport.Options`. Default: the bound address. For all
-   * interfaces, the node chooses the address that has the route to its seeds, and logs its choice. If this needs a seed
-   * name that does not resolve yet, the start waits for at most 10 s or `joinTimeout`.
+   * The address at which peers reach this node: see `UdpTransport.Options`. Default: the bound address. If the node
+   * binds all interfaces, it chooses the address that has the route to its seeds, and logs its choice. If the choice
+   * depends on a seed whose DNS name does not resolve yet, the start waits for at most 10 s or `joinTimeout`.
    *
-   * Without such a route, the node takes the address at which the database of `sql` sees it. The next choices are the
-   * route to a private name server, and the default route. Deno reveals no routes, so there the node takes the address that
-   * is most similar to the target.
+   * Without such a route, the node takes the address from which it connects to the SQL database, if its leases are
+   * stored there. The next choices are the route to a private name server, and the default route. Deno reveals no
+   * routes, so there the node takes the address that is most similar to that of the seed or the name server.
    */
   readonly advertise?: string | undefined
   /**
-   * Replaces UDP with mutual TLS: see `TlsTransport.Options`. Each variable `GOSSIP_TLS_CERT`, `GOSSIP_TLS_KEY`,
-   * `GOSSIP_TLS_CA` and `GOSSIP_TLS_VERIFY_NAMES` also does that. The node then needs all three files.
+   * Replaces UDP with mutual TLS: see `TlsTransport.Options`. Setting any of `GOSSIP_TLS_CERT`, `GOSSIP_TLS_KEY`,
+   * `GOSSIP_TLS_CA` or `GOSSIP_TLS_VERIFY_NAMES` also selects TLS. With TLS, the node needs all three files: `cert`,
+   * `key` and `ca`.
    */
   readonly tls?: Partial<Pick<TlsTransport.Options, "cert" | "key" | "ca" | "verifyNames">> | undefined
   /** The membership protocol. Default: `swim`. */
   readonly protocol?: "swim" | "heartbeat" | "cluster-bus" | undefined
   /**
-   * The store for `Lease.layer`. With `sql`, the layer requires a `SqlClient`, and with `byo` a `LeaseStore`. Default: a
-   * provided `LeaseStore`, otherwise the store of the discovery. Seeds have none. The discovery `sql` or `kubernetes`
-   * also uses a provided store.
+   * The store for `Lease.layer`. With `sql`, the layer requires a `SqlClient`, and with `byo` a `LeaseStore`. Default:
+   * a provided `LeaseStore`, otherwise the store that the discovery `local`, `sql` or `kubernetes` brings. The
+   * discovery `seeds` brings no store. If you provide a `LeaseStore`, the discovery `sql` or `kubernetes` keeps the
+   * addresses of the nodes there too.
    */
   readonly leaseStore?: L
-  /** How long a lease outlasts its holder, or an outage of the store, 300 ms to 10 min. Default: 3 s. */
+  /**
+   * How long a lease stays valid after its holder has crashed, or while the store is down, 300 ms to 10 min.
+   *
+   * Default: 3 s.
+   */
   readonly leaseDuration?: Duration.Input | undefined
   /**
-   * A directory on a local disk for maps and CRDTs. All processes of a machine can share it: each one claims the free
-   * store that was written last, and merges the other free stores into it. The node creates a folder for its cluster
-   * there, and refuses one that all users can write to. It locks its store through `node:sqlite`, about which Node 22
-   * prints a warning. Default: none, so the data is only in memory.
+   * A directory on a local disk for maps and CRDTs. All processes of a machine can share it: a store there is "free" if
+   * no running process has locked it. Each process locks the free store that was written last, and merges the other
+   * free stores into it. The node creates a folder for its cluster there, and refuses one that all users can write to.
+   * The node locks its store through `node:sqlite`, about which Node 22 prints a warning. Default: none, so the data is
+   * only in memory.
    */
   readonly directory?: string | undefined
   /** Whether a damaged store in `directory` opens with its intact data: see `ReplicaStore.Options`. Default: `fail`. */
@@ -147,7 +157,10 @@ export interface Options<
   readonly httpPort?: number | undefined
   /** The address to bind for `httpPort`. Default: `127.0.0.1`. */
   readonly httpHost?: string | undefined
-  /** The token for `httpPort`: see `GossipHttp.makeGuard`. Without it, only loopback shows the status. Default: none. */
+  /**
+   * The token for `httpPort`: see `GossipHttp.makeGuard`. Without a token, the node serves its status only if
+   * `httpHost` is a loopback address. Default: none.
+   */
   readonly httpToken?: Redacted.Redacted<string> | string | undefined
 }
 
@@ -185,9 +198,9 @@ export type StartError = Gossip.StartError | BindError | LeaseError<LeaseStoreFa
  *
  * **Details**
  *
- * To replace a part, provide its layer to this one: a `Transport`, a membership protocol, a `LeaseStore`, a `Cipher`, or
- * another part of `Gossip.layer`. The node uses it, or fails if an option contradicts it. A part that is only merged
- * with this layer has no effect, and logs a warning.
+ * To replace a part, provide its layer to this one: a `Transport`, a membership protocol, a `LeaseStore`, a `Cipher`,
+ * or another part of `Gossip.layer`. The node uses the provided part, or fails if an option contradicts it. If you
+ * combine the layers with `Layer.merge` instead of `Layer.provide`, the part has no effect, and logs a warning.
  *
  * If an option in the code asks for a service, the layer requires it: see {@link Requirements}. If a variable asks for a
  * service that is missing, the start fails.
@@ -197,8 +210,8 @@ export type StartError = Gossip.StartError | BindError | LeaseError<LeaseStoreFa
  * **Gotchas**
  *
  * Give each application its own `cluster`. With the same name, two programs of one user form one local cluster. Do not
- * delete its folder in `localDirectory` while processes run. A new process would generate another key, so it could not
- * join them, and would not become ready while they run.
+ * delete the cluster's folder in `localDirectory` while processes run. A new process would generate another key, so it
+ * could not join the old processes, and would not become ready while they run.
  *
  * @category layers
  * @since 0.1.0

@@ -23,7 +23,7 @@ export interface RunningNode {
 /**
  * Lists the nodes, including frozen ones. Removes the files that killed processes have left.
  *
- * @param localDirectory the option of `NodeGossip.layer` with this name, if the nodes have it
+ * @param localDirectory the value of the nodes' option `localDirectory`, if they have set it
  *
  * @category constructors
  * @since 0.1.0

@@ -58,7 +58,10 @@ export const Options = Schema.Struct({
     "maxDatagramSize",
     "maxInboundConnections"
   ]),
-  /** Path of a PEM file with the node's certificate, and then any intermediate ones. It must suit servers and clients. */
+  /**
+   * Path of a PEM file with the node's certificate, and then any intermediate ones. The certificate must be valid for
+   * both server and client authentication.
+   */
   cert: Schema.String,
   /** Path of a PEM file with the unencrypted private key of the certificate. */
   key: Schema.String,
@@ -86,7 +89,7 @@ export type Options = typeof Options.Encoded
  */
 export const make = (options: Options): Effect.Effect<Transport["Service"], BindError, Scope.Scope> =>
   Effect.flatMap(OptionSchema.decode(Options, options), (settings) =>
-    // TLS loads on demand, so that other nodes start faster
+    // Import the implementation only now, so that nodes that do not use TLS start faster.
     Effect.flatMap(Effect.promise(() => import("./internal/tls/transport.ts")), ({ make }) => make(settings)))
 
 /**

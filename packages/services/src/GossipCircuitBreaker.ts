@@ -1,12 +1,13 @@
 /**
  * Effect's `CircuitBreakerStore` for a cluster. Each node counts its own failures, and opens its own circuit. While a
- * majority of the nodes have opened a circuit, it is open at all nodes. So a node with a bad network stops only its own
- * calls.
+ * majority of the nodes have opened a circuit, it is open at all nodes. A single node with a bad network is no
+ * majority, so it stops only its own calls.
  *
  * **Details**
  *
- * Only a node's own failures count as its vote. The vote ends with its open period, or with its process. When too few
- * votes remain, each other node lets one trial call through. No call waits for the cluster.
+ * A node "votes" for a circuit when it opens the circuit because of its own failures. The vote ends when the circuit's
+ * open period ends at that node, or when its process ends. When too few votes remain, each node that has only followed
+ * the votes lets one trial call through. No call waits for the cluster.
  *
  * @since 0.1.0
  */
@@ -46,9 +47,9 @@ const make = Effect.fnUntraced(function*(options: Options) {
   const local = yield* CircuitBreaker.CircuitBreakerStore
 
   /**
-   * Runs when enough nodes have voted to open a circuit. Opens the local circuit for a duration of zero, if it is
-   * closed. This node then ignores the outcomes of its running calls, and begins with a trial call when the votes have
-   * ended.
+   * Runs when enough nodes have voted to open a circuit. If this node's circuit is closed, opens it for a duration of
+   * zero, because the votes already decide how long calls are refused. The opening has two effects: this node ignores
+   * the outcomes of its running calls, and it begins with a trial call when the votes have ended.
    */
   const follow = Effect.fnUntraced(
     function*(key: string) {

@@ -1,12 +1,14 @@
 /**
  * Live configuration: a setting that one node writes overrides `Config` at all nodes a few milliseconds later. The
- * application lists the names that the cluster may set. At a new node, a read of such a name waits for the first sync.
- * Of two concurrent writes, the later one wins. Each member can read all settings, so keep secrets elsewhere.
+ * application lists the names that the cluster may set. At a new node, a read of such a name waits until the node has
+ * loaded the settings of the cluster. Of two concurrent writes, the later one wins. Each member can read all settings,
+ * so keep secrets elsewhere.
  *
  * **Gotchas**
  *
- * A layer reads its `Config` only once. Put the layer into a `LayerRef`, and refresh it after each of the
- * {@link changes}. Do not provide the same layer outside of the `LayerRef`, because that instance keeps the old value.
+ * A layer reads its `Config` only once. Put the layer into a `LayerRef`, and refresh it for each value that
+ * {@link changes} emits. Do not provide the same layer outside of the `LayerRef`, because that instance keeps the old
+ * value.
  *
  * **Example** (Rebuilding a pool at all nodes when its size changes)
  *

@@ -1,7 +1,7 @@
 /**
  * Effect's `PersistedCache` for a cluster: `invalidate` clears the key at all nodes. Other nodes can return the old
- * value for a few more milliseconds. An invalidation also voids a running lookup: its callers get the result, but the
- * cache does not keep it.
+ * value for a few more milliseconds. If a key is invalidated while its lookup runs, the callers still get the result,
+ * but the cache does not keep it.
  *
  * **Details**
  *
@@ -88,8 +88,8 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
     })
 
     // Removes keys from the store and from memory. A node that has just joined (`isNew`) also receives invalidations
-    // from before its start. So it removes only the stored values that it has written itself, and leaves those of other
-    // nodes.
+    // from before its start, and other nodes may have stored fresh values since then. So a new node removes only the
+    // stored values that it has written itself.
     const evict = (selection: CacheStore.Selection, isNew: boolean) =>
       Effect.suspend(() => {
         store.markLookupsStale(selection)
@@ -108,7 +108,7 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
         Effect.suspend(() => {
           const id = PrimaryKey.value(key)
           store.markLookupsStale(new Set([id]))
-          // tell the other nodes even after an error or an interruption
+          // Tell the other nodes even if the local invalidation fails or is interrupted.
           return Effect.ensuring(cache.invalidate(key), Effect.sync(() => send(id)))
         })
     }

@@ -45,7 +45,8 @@ const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId
     "1 minute"
   )
   const get = (key: string) => mapToStoreError(Effect.map(values.get({ storeId, key }), Option.getOrUndefined))
-  // A delete writes a tombstone. If the map has no room for it, the map does not contain the key, so ignore the error.
+  // A delete writes a tombstone, which can exceed the size limits of the map. That happens only if the map does not
+  // contain the key. There is then nothing to delete, so ignore the error.
   const erase = (key: string) =>
     Effect.catchIf(Effect.asVoid(values.delete({ storeId, key })), doesNotFit, () => Effect.void)
   const remove = (key: string) => mapToStoreError(erase(key))

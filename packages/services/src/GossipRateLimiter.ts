@@ -1,16 +1,20 @@
 /**
- * Effect's `RateLimiterStore` for a cluster: one limit for all nodes. One node owns each key, and the others ask that
- * node in batches. Counts move with their keys when a node joins or stops. During a partition, each side can use up the
- * limit. Do not use this store for quotas that customers pay for.
+ * Effect's `RateLimiterStore` for a cluster: one limit for all nodes. One node owns each key, and keeps its "count":
+ * the used tokens of a window, or the remaining tokens of a bucket. The other nodes send their "checks" (requests to
+ * consume tokens) to that owner in batches. When a node joins or stops, the counts move to their new owners. During a
+ * partition, each side can use up the limit. Do not use this store for quotas that customers pay for.
  *
  * **Details**
  *
- * A check never fails because of the network. If the owner is silent for half of the `timeout`, the check goes to
- * another node. That node passes the check on, or replaces the owner. After the whole `timeout`, a node decides with the
- * last count that it has seen. If a node decides in place of a slow owner, the check can count twice.
+ * A check never fails because of the network. If the owner does not answer within half of the `timeout`, the caller
+ * sends the check to a third node. The third node forwards the check if it can reach the owner. Otherwise it treats the
+ * next node on the hash ring as the new owner. After the whole `timeout`, the caller decides by itself, with the last
+ * count that it has seen. If the first owner was only slow, it may also process the check, which then consumes its
+ * tokens twice.
  *
- * After a crash or a partition, the owner continues from the strictest count that a live node has seen. Adaptive limits
- * start from scratch when their owner changes. A node keeps 1,000,000 counts, and then drops the oldest with a warning.
+ * After a crash or a partition, the owner continues from the count that leaves the fewest tokens, among those that the
+ * live nodes have seen. Effect's adaptive limits, which learn a rate from the responses of a server, start from scratch
+ * when their owner changes. A node keeps 1,000,000 counts, and then drops the oldest with a warning.
  *
  * @since 0.1.0
  */
@@ -98,8 +102,9 @@ const make = Effect.fnUntraced(function*(options: Options) {
   yield* joinOwners(peers, handoff, server.drain)
 
   /**
-   * Runs an operation of an adaptive limit at the owner of its key. After a failure, it looks the owner up again and
-   * retries once. If that fails too, it runs the operation on this node.
+   * Runs an operation of an adaptive limit (one that learns its rate from a server's responses) at the owner of its
+   * key. After a failure, it looks the owner up again and retries once. If that fails too, it runs the operation on
+   * this node.
    */
   const atOwner = <A, E>(key: string, local: Effect.Effect<A, E>, remote: Parameters<typeof peers.call<A>>[2]) =>
     Effect.suspend((): Effect.Effect<A, E | { readonly message: string }> => {
@@ -147,7 +152,8 @@ export const layerStoreWith = (
 
 /**
  * Use this layer in place of `RateLimiter.layerStoreMemory` or `RateLimiter.layerStoreRedis`. `Readiness` waits until
- * the node has the counts of its keys. When the layer closes, it hands them over for at most 10 s.
+ * the node has the counts of its keys. When the layer closes, the node sends its counts to their next owners, and waits
+ * at most 10 s for that to finish.
  *
  * @category layers
  * @since 0.1.0

@@ -9,10 +9,12 @@
  * Do not provide `Reactivity.layer` closer to your code than this layer: the invalidations would then stay local. Give
  * this layer to an atom runtime with `runtime(...)`, because `addGlobalLayer` has no effect.
  *
- * Start this layer, or {@link layerTracking}, before SQL clients and atoms. Earlier ones get all invalidations that
- * arrive. But after missed ones, they rerun only for the last 1024 keys that the node has received.
+ * Start this layer, or {@link layerTracking}, before SQL clients and atoms. A client or an atom that starts earlier
+ * still gets each invalidation that arrives. But if the node has missed invalidations, it cannot rerun all queries of
+ * that client or atom. It reruns only those for the last 1024 keys that it has received.
  *
- * An invalidation can overtake a write to replicated data. To follow a `ReplicatedMap`, use its `changes`.
+ * An invalidation can reach a node before the write to replicated data that caused it, so a query could read the old
+ * value. To follow a `ReplicatedMap`, use its `changes`.
  *
  * @since 0.1.0
  */
@@ -64,7 +66,7 @@ const layerTrackedReactivity = Layer.provideMerge(
 
 /**
  * Maximum number of received keys that a node remembers. After missed invalidations, it invalidates these keys again.
- * This reaches the queries that began before this layer, and that `track` therefore does not know.
+ * This reruns queries that began before this layer. They lack the key `everyQuery`, because `track` was not yet active.
  */
 const maxRecentKeys = 1024
 
@@ -81,7 +83,7 @@ const encode = (keys: Keys) =>
       Option.exists(decode(text), (copy) => Hash.hash(copy) === Hash.hash(keys))
   )
 
-// convert numbers to strings: Effect compares them as strings anyway, and JSON cannot represent every number
+// Converts a number to a string. Effect compares them as strings anyway, and JSON cannot represent every number
 const normalize = (key: unknown) => typeof key === "bigint" || typeof key === "number" ? String(key) : key
 
 /** Splits a group of keys into individual keys. */
@@ -105,8 +107,8 @@ const make = Effect.gen(function*() {
   const rerun = (texts: ReadonlyArray<string>) =>
     local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
   const send = yield* Invalidations.make("Reactivity", {
-    // Only log a failure. Otherwise `Invalidations` would call `onMissed` again, and the same handler would throw
-    // again.
+    // If a rerun fails, only log the failure. `Invalidations` retries a failed `onMissed`, and the handler of the same
+    // query would throw on each retry.
     onMissed: () => Effect.ignoreCause(rerun([JSON.stringify([everyQuery]), ...recent]), { log: "Warn" }),
     onKeys: (texts) => {
       texts.forEach(remember)

@@ -354,7 +354,8 @@ export const kinds: ReadonlyArray<Kind> = faults.map((member) => member.fields._
 export const Schedule = Schema.Array(Fault).check(Schema.isMaxLength(1000))
 
 /**
- * A list of faults and operations. It is an interface, so that the errors of the compiler show its name.
+ * A list of faults and operations. The type is an interface, so that compiler errors show the name `Schedule` instead
+ * of the whole union.
  *
  * @category schemas
  * @since 0.1.0
@@ -401,7 +402,7 @@ export interface OnLinks extends Period {
 }
 
 /**
- * Start and duration of a crash or a kill, and the differences of the next process.
+ * Start and duration of a crash or a kill, and what changes when the node restarts.
  *
  * @category options
  * @since 0.1.0
@@ -706,18 +707,22 @@ export const storeOutage = (
  */
 export interface Bounds {
   /**
-   * Kinds of faults. `MissingLink` draws a {@link missingLink}. `Spoofing` is an attack: it draws a {@link link} that swaps
-   * source addresses. `EntityStoreOutage` draws a {@link storeOutage} that leaves the leases alone. `Crash` and `Kill`
-   * together are as frequent as one other kind. Default: all kinds except `Spoofing` and `EntityStoreOutage`.
+   * Kinds of faults. Three more names select special cases. `MissingLink` generates a {@link missingLink}. `Spoofing`
+   * generates an attack: a {@link link} fault that forges source addresses. `EntityStoreOutage` generates a
+   * {@link storeOutage} that affects only the store of durable entities. All kinds are equally frequent, except that
+   * `Crash` and `Kill` together count as one kind. Default: all kinds except `Spoofing` and `EntityStoreOutage`.
    */
   readonly kinds?: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | "EntityStoreOutage"> | undefined
   /**
-   * Kinds of operations, such as `Operation.kinds`. Each schedule then also has operations, which affect all nodes. They
-   * install version 1 or 2, and scale from one node to twice the first size. Default: none.
+   * Kinds of operations, such as `Operation.kinds`. Each schedule then also has operations, which affect all nodes.
+   * Deploys and restarts install version 1 or 2. Scaling chooses between one node and twice the initial number of
+   * nodes. Default: none.
    *
-   * In half of the deploys, the new nodes are cut off for as long as a fault lasts, or need 2 to 40 s to start.
-   * `Scale` also draws a scale-down that lasts as long as a fault, and ends with a scale-up with the old disks. Another
-   * operation may come just before that scale-up. Together they count as one operation, and may end after `within`.
+   * In half of the deploys, the new nodes need 2 to 40 s to start, or a firewall separates them from the old nodes. The
+   * duration of the firewall has the same bounds as that of a fault. The kind `Scale` also generates temporary
+   * scale-downs: after a duration with the same bounds, the removed nodes return with their old disks. A deploy or a
+   * restart may run just before they return. Such a sequence counts as one operation, and may end later than the time
+   * `within`.
    */
   readonly operations?: ReadonlyArray<Operation.Kind> | undefined
   /** Maximum number of operations, 1 to 100. */
@@ -740,7 +745,8 @@ export interface Bounds {
   readonly loseDisks?: boolean | undefined
   /**
    * Whether a crashed node may restart with a new address or id, and whether new nodes join. Other nodes can find such
-   * nodes only through host names. Therefore a search sets this option to true if the simulation has `hosts`.
+   * nodes only through host names. Therefore, unless you set this option, a search enables it only if the simulation
+   * has the option `hosts`.
    */
   readonly moves?: boolean | undefined
   /** Possible jumps of a wall clock. A negative duration sets the clock back. */
@@ -755,7 +761,8 @@ export interface Bounds {
 }
 
 /**
- * Default bounds: 1 to 5 faults that start between 5 and 60 s and last 100 ms to 30 s, apart from the long ones.
+ * Default bounds: 1 to 5 faults that start between 5 and 60 s and last 100 ms to 30 s, except that a quarter of them
+ * last 61 s to 3 minutes.
  *
  * Nodes may stay down, lose their disks, and change their addresses. Clocks jump by a second, a minute or an hour, and
  * run at 0.5 to 2 times their normal speed.

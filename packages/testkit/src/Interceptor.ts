@@ -8,7 +8,8 @@
  *
  * **Gotchas**
  *
- * The interceptor cannot read sealed traffic. To see the messages of a sealed node, wrap its sealed transport.
+ * The interceptor cannot read sealed (encrypted) traffic. To see the messages of a node that encrypts, wrap the
+ * transport that does the sealing, so that the interceptor gets each message before it is encrypted.
  *
  * @since 0.1.0
  */
@@ -21,13 +22,16 @@ import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
 
 /**
- * A datagram, or the body of a record on a connection.
+ * A datagram, or the body of a record. A connection carries a sequence of records, each with a type, a size and a body.
  *
  * @category models
  * @since 0.1.0
  */
 export interface Packet {
-  /** `Datagram`, or the type of the record. `Opaque` stands for bytes that are not known records, such as sealed ones. */
+  /**
+   * `Datagram`, or the type of the record. `Opaque` stands for bytes that are not a known record, for example because
+   * they are encrypted.
+   */
   readonly kind: "Datagram" | "Opaque" | keyof typeof Wire.RecordType
   /** The receiver. On a connection that the peer has opened, the address has an ephemeral port. */
   readonly to: Address

@@ -11,7 +11,8 @@
  *
  * **Gotchas**
  *
- * `within` must leave the protocol enough time to detect and spread a change. `Swim.bounds` computes that time.
+ * The option `within`, the time without faults after which an invariant must hold, must be long enough for the protocol
+ * to detect and spread a change. `Swim.bounds` computes that time.
  *
  * **Example** (Writing an invariant)
  *
@@ -233,7 +234,8 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
  * No node declares another node dead unless a fault has affected one of the two within the given time. Faults at other
  * nodes do not count. For example, a node with a bad connection must not convince others that a healthy node is dead.
  *
- * A fault between two groups affects only the smaller group. Nodes that have left do not count, but crashed nodes do.
+ * A fault between two groups affects only the smaller group. For example, a partition between one node and four others
+ * affects only the single node. The size of a group includes its crashed nodes, but not the nodes that have left.
  * Corruption affects all nodes, because it can forge membership updates.
  *
  * @category membership
@@ -249,8 +251,8 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
     const touch = (names: Iterable<string>, at: number) => {
       for (const name of names) touchedAt.set(name, at)
     }
-    // Updates the nodes that the active faults affect. A node that starts or leaves changes the groups of these faults,
-    // and perhaps which group is the smaller one.
+    // Calculates again which nodes the active faults affect, after a node has started or left. The sizes of the groups
+    // have then changed, so the other group may now be the smaller one.
     const regroup = () => {
       for (const { fault, touched } of active.values()) {
         for (const name of touchedBy(fault, members())) touched.add(name)
@@ -312,7 +314,8 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): Set<string> 
     case "Link":
       if (fault._tag === "Link" && fault.link.corruption !== undefined) return new Set(all)
       return fault.to === undefined ? new Set(fault.group) : smaller(fault.group, fault.to)
-    // These faults affect no node's membership. Members replace reset connections, and do not look up host names again.
+    // These faults give no node a reason to declare another dead. A member opens a new connection after a reset, and
+    // needs no host name lookups after it has joined.
     case "ResetConnections":
     case "StoreOutage":
     case "Lookups":
@@ -382,7 +385,7 @@ export const incarnations: Invariant = watching("incarnations never go back", (s
           }
         }
         if (seen.size === members.length) continue
-        // Drop the members that the node no longer lists, because such a member may return with any incarnation.
+        // Forget the members that the node has removed from its table, because they may return with any incarnation.
         const listed = new Set(members.map((member) => member.id))
         for (const id of [...seen.keys()]) if (!listed.has(id)) seen.delete(id)
       }
@@ -395,8 +398,8 @@ const rank = { Joined: 0, Refuted: 0, Updated: 0, Suspected: 1, Died: 2, Left: 3
  * Membership updates are monotonic (SWIM, section 4.2): a node applies no update with a lower incarnation. Within one
  * incarnation it changes a member from alive to suspect to dead or left, and never in the opposite direction.
  *
- * A member that was forgotten may return. The invariant does not hold on links with corruption, which can forge
- * updates.
+ * A member that the node has reaped (removed from its table) may return with any incarnation. The invariant does not
+ * hold on links with corruption, which can forge updates.
  *
  * @category membership
  * @since 0.1.0
@@ -604,7 +607,8 @@ export const noLeaks: Invariant = {
  * The invariants that every membership protocol must satisfy: {@link completeness}, {@link accuracy},
  * {@link convergence}, {@link incarnations}, {@link datagramSize}, {@link capacities} and {@link noLeaks}.
  *
- * `within` applies to the first three. `Swim.bounds` computes it.
+ * The first three must hold once there has been no fault for the duration `within`. `Swim.bounds` computes a suitable
+ * duration.
  *
  * @category membership
  * @since 0.1.0
@@ -630,8 +634,8 @@ function millis(input: Duration.Input): number {
 }
 
 /**
- * Checks all metrics once per second. One check per second is enough, because the checked values never decrease. A more
- * frequent check would be slow.
+ * Checks all metrics once per second. The checked values never decrease, so a violation is still visible at the next
+ * check. Checking more often would slow down the run.
  */
 const ofMetrics = (
   simulation: Simulation,

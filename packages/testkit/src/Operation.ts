@@ -1,8 +1,8 @@
 /**
  * Operations that people perform on a cluster: deploys, scaling and restarts.
  *
- * An operation is plain data, and has its place in a `Fault.Schedule`. A search can therefore draw it, simplify it and
- * replay it together with faults.
+ * An operation is plain data, and can be an element of a `Fault.Schedule`. A search can therefore generate it at
+ * random, simplify it and replay it together with faults.
  *
  * **When to use**
  *
@@ -18,7 +18,8 @@
  *   After 10 minutes the operation fails with `NotReady`, and the remaining old nodes keep running.
  * - It kills a process that has not ended 30 s after the request to stop.
  *
- * The successors of `n0` are named `n0.1`, `n0.2` and so on. A later fault of `n0` affects its current successor.
+ * A node that replaces another in a deploy is its successor. The successors of `n0` are named `n0.1`, `n0.2` and so on.
+ * A later fault that names `n0` affects its current successor.
  *
  * **Example** (Deploying a new version)
  *
@@ -153,15 +154,17 @@ export interface DeployOptions extends At {
 }
 
 /**
- * A deploy in which old and new processes run at the same time, and the difficulties of the new ones.
+ * Options of a deploy in which old and new processes run at the same time. They can make the new processes start
+ * slowly, or put them behind a firewall.
  *
  * @category options
  * @since 0.1.0
  */
 export interface RolloutOptions extends DeployOptions {
   /**
-   * Time that each new process needs before it builds the option `layer` of the simulation. Its gossip node already
-   * runs and joins in this time, and the deploy already asks for its `Readiness`. Default: 0.
+   * Time that each new process waits before it starts the application (the option `layer` of the simulation). During
+   * this time, its gossip node already runs and joins the cluster, and the deploy already checks its `Readiness`.
+   * Default: 0.
    */
   readonly startup?: Duration.Input | undefined
   /**
@@ -214,8 +217,8 @@ export const blueGreen = (options?: RolloutOptions & { readonly overlap?: Durati
 })
 
 /**
- * Changes the number of nodes to 1 to 1000. New nodes start at the same time. To scale down, the newest nodes stop at
- * the same time, as soon as the remaining nodes are ready.
+ * Changes the number of nodes. The new number is between 1 and 1000. New nodes start at the same time. To scale down,
+ * the newest nodes stop at the same time, as soon as the remaining nodes are ready.
  *
  * @category constructors
  * @since 0.1.0

@@ -168,7 +168,7 @@ const cases: ReadonlyArray<
               meta: bytes(`${round} ${i}`)
             })
           }
-          // Yield, so that the store can start to write a snapshot.
+          // Yield before the process ends, so that a store that writes snapshots in the background can start one.
           yield* Effect.yieldNow
         }))
       }

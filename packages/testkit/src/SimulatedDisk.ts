@@ -411,7 +411,8 @@ class Disk implements SimulatedDisk {
         return Effect.fail(this.error(operation, problem))
       }
       if (latency === 0) return settle()
-      // no finalizer is needed, because the disk completes an operation even if the fiber is interrupted
+      // The timer is not cancelled if the fiber is interrupted, because a disk completes an operation that it has
+      // begun.
       return Effect.callback((resume) => {
         const timer = this.timing.schedule(latency, () => {
           process.pending.delete(end)

@@ -3,8 +3,9 @@
  *
  * **When to use**
  *
- * Each simulation has one such store, and gives every process a connection as its `LeaseStore`. So `Lease.layer`
- * needs no further layer there. Inject outages with `Fault.storeOutage`. Faults of the network do not affect the store.
+ * Each simulation has one such store, and provides a connection to it as the `LeaseStore` service of every process. So
+ * in a simulation, `Lease.layer` needs no layer for a store. Inject outages with `Fault.storeOutage`. Faults of the
+ * network do not affect the store.
  *
  * The store of durable entities has the same latency and outages: see {@link EntityStoreLink}.
  *
@@ -58,7 +59,8 @@ export const Store = Schema.Literals(["leases", "entities"])
 export type Store = typeof Store.Type
 
 /**
- * The connection of a simulated process to the store of durable entities. `ClusterTest` uses it.
+ * The connection of a simulated process to the store of durable entities. `ClusterTest`, the test helper for Effect
+ * Cluster, sends its store operations through this service.
  *
  * @category services
  * @since 0.1.0
@@ -80,8 +82,8 @@ export interface SimulatedLeaseStore {
   /** Like `connect`, for the store of durable entities. */
   readonly linkToEntities: (node: string) => Effect.Effect<EntityStoreLink["Service"], never, Scope.Scope>
   /**
-   * Starts an outage, by default for all nodes and both stores. `by` delays `late` answers, in milliseconds.
-   * Default: 1000.
+   * Starts an outage, by default for all nodes and both stores. In the mode `late`, `by` is the delay of each answer,
+   * in milliseconds. Default: 1000.
    */
   readonly outage: (
     mode: OutageMode,
@@ -139,8 +141,8 @@ export const make: (options?: { readonly seed?: string }) => Effect.Effect<Simul
           while (has("stall")) yield* outageEnded.await
           return yield* Effect.exit(has("refuse") ? refuse() : operation)
         })))
-        // Wait for the answer in the caller's fiber, which uses the clock of the process. So a paused process gets it
-        // late.
+        // Simulate the delay of the answer in the caller's fiber. That fiber sleeps on the clock of its process, so a
+        // paused process gets the answer only after the pause.
         const late = latest("late")
         if (late !== undefined) yield* Effect.sleep(late.by)
         yield* has("mute") ? Effect.never : travel

@@ -69,8 +69,8 @@ export interface Link {
   readonly reordering: { readonly probability: number; readonly delay: Latency.Input }
   /**
    * Probability that 1 to 4 random bits of a datagram are flipped. A flipped bit can turn a message into another valid
-   * message, because frames have no checksum. In a real network the checksum of UDP detects such errors. Streams are
-   * never corrupted.
+   * message, because the library adds no checksum of its own. In a real network the checksum of UDP detects such
+   * errors. The bytes of connections are never corrupted.
    */
   readonly corruption: number
   /**
@@ -80,7 +80,8 @@ export interface Link {
   readonly spoofing: number
   /**
    * Bytes per second, above 0. `undefined` means no limit. The time to send the data is added to the latency, and later
-   * data waits in the queue. Connections fill half of the queue, and then take turns.
+   * data waits in the queue. TCP connections together fill at most about half of the queue, and then send alternately
+   * as space becomes free.
    */
   readonly bandwidth: number | undefined
   /**
@@ -114,8 +115,8 @@ export interface Options {
 /**
  * Defaults of {@link Options}.
  *
- * The queue holds 64 KiB, which is the largest TCP window without window scaling. At 10 Mbit/s that is a delay of 52
- * ms.
+ * The queue holds 64 KiB, which is the largest TCP window without window scaling. At 10 Mbit/s, a full queue adds a
+ * delay of 52 ms.
  *
  * @category options
  * @since 0.1.0
@@ -219,7 +220,10 @@ export interface OpenOptions extends MemoryTransport.Options {
  * @since 0.1.0
  */
 export interface Nat {
-  /** Source address that peers see. A peer can reach it only for 30 s after the last datagram to that peer. */
+  /**
+   * Source address that peers see. The NAT accepts a peer's replies to this address only for 30 s after the transport
+   * has last sent a datagram to that peer.
+   */
   readonly outside: Address
   /** Whether peers also reach the transport at the address that it advertises, as with port forwarding. */
   readonly reachable: boolean
@@ -253,7 +257,7 @@ export type DropReason =
 export type Outcome = "Closed" | "Reset" | "Abandoned" | "TimedOut" | "Crash" | MemoryTransport.Refusal
 
 /**
- * An event with its time, in milliseconds since the network was created. Ids of datagrams and streams count from 0.
+ * An event with its time, in milliseconds since the network was created. Ids of datagrams and connections count from 0.
  *
  * A connection begins with `StreamOpened` at its first SYN, and ends with `StreamClosed` when both ends have closed.
  * Each write causes `StreamSent`, and `StreamDelivered` when its last byte has arrived. In these two events, `from` is
@@ -387,8 +391,8 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
   readonly resetLinks: Effect.Effect<void>
 
   /**
-   * Sets the addresses of a host name, for example of `gossip.local` in the seed `gossip.local:7946`. Ports come from
-   * the seed.
+   * Sets the addresses to which a host name resolves. Their ports are ignored: if a node looks up `gossip.local:7946`,
+   * all addresses of `gossip.local` get the port 7946.
    *
    * Lookups of a name without addresses fail with `UnknownHost`. Fails with `InvalidHost` if the text is not a host
    * name.
@@ -415,7 +419,8 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
 
   /**
    * Discards the connections of an address without telling the peers, as when its machine loses power. The machine is
-   * silent until a transport opens at the address again. Then it answers old connections with a reset.
+   * silent until a transport opens at the address again. From then on, it answers packets of the discarded connections
+   * with a reset.
    */
   readonly powerOff: (address: Address) => Effect.Effect<void>
 

@@ -91,8 +91,8 @@ export interface Options<R = never, E = never> {
   readonly link?: Partial<SimulatedNetwork.Link> | undefined
   /**
    * Options of `Gossip.layer`. `seeds` may name nodes, hosts or addresses. By default all nodes join through the first
-   * node, and after the first `Operation` through the current nodes. A function can give each node its own options, such
-   * as its `zone`.
+   * node. An `Operation` may remove that node, so once one has begun, they join through the current nodes. A function
+   * can give each node its own options, such as its `zone`.
    */
   readonly gossip?:
     | Partial<Gossip.Options<Gossip.Choice, Gossip.Choice>>
@@ -152,7 +152,7 @@ export interface RunOptions<R = never, E = never> extends Options<R, E> {
   readonly checkEvery?: Duration.Input | undefined
   /**
    * How long the run continues after the program and all faults have ended. At the end of the run, all invariants are
-   * checked once more. Default: the longest `within` of the invariants, plus one second.
+   * checked once more. Default: the longest time `within` that an invariant allows for recovery, plus one second.
    */
   readonly settle?: Duration.Input | undefined
   /**
@@ -352,7 +352,7 @@ export interface Simulation<in R = never> {
 
   /**
    * Performs an operation, such as a deploy, and advances time until it is complete. Fails with `NotReady` if a node
-   * does not become ready, and with `InvalidFault`.
+   * does not become ready, and with `InvalidFault` if the operation is invalid.
    */
   readonly perform: (operation: Operation.Operation) => Effect.Effect<void, SimulationError>
 
@@ -445,8 +445,8 @@ export interface Simulation<in R = never> {
   readonly traceHash: () => string
 
   /**
-   * Never succeeds. Fails if an injected fault fails or an observer throws. {@link run} watches this effect for a
-   * failure.
+   * An effect that never succeeds. It fails if an injected fault cannot be started or ended, or if an observer throws.
+   * {@link run} watches this effect for a failure.
    */
   readonly failure: Effect.Effect<never, SimulationError>
 }
@@ -518,8 +518,8 @@ const build = Effect.fnUntraced(function*<R, E>(
 
   let timeLimit = maxWaiting
   /**
-   * Advances time for `advance` and `until`. It raises `timeLimit` by the same duration, because the limit applies only
-   * to the time that passes outside these two functions.
+   * Advances time on behalf of `Simulation.advance` and `Simulation.until`. Time that the test advances on purpose must
+   * not count towards the limit of the run, so `timeLimit` grows by the same duration.
    */
   const pass = (duration: Duration.Input) =>
     Effect.suspend(() => {
@@ -764,8 +764,8 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
       yield* startNodes
       yield* simulation.inject(faults.filter((fault) => !isInitial(fault)))
       const value = yield* Effect.scoped(program(simulation))
-      // Advance to the end of the last fault. Repeat if that end has moved, because a deploy can inject a further
-      // fault.
+      // Advance to the end of the last fault. A deploy can inject a further fault in the meantime, so repeat until that
+      // end no longer changes.
       for (let end: number | undefined; end !== injection.endsAt();) {
         end = injection.endsAt()
         yield* simulation.advance(Math.max(0, end - injection.now()))
@@ -795,7 +795,10 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
   return value
 }, Effect.scoped)
 
-/** Returns the time after which every invariant has been checked at least once. */
+/**
+ * Returns the default of the option `settle`: how long a run must continue after its last fault, so that every
+ * invariant is checked at least once.
+ */
 const settleTime = (
   faults: Fault.Schedule,
   invariants: ReadonlyArray<{ readonly within: number }>,

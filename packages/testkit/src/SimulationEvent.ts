@@ -50,7 +50,8 @@ export type NodeEvent =
   | { readonly _tag: "RunEnded" }
 
 /**
- * An event that only a timeline contains. It is not part of the trace hash.
+ * An event of the application or the test program, which is recorded only for a timeline. It does not change
+ * `Simulation.traceHash`.
  *
  * @category models
  * @since 0.1.0

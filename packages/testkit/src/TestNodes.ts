@@ -46,15 +46,17 @@ import * as TestClock from "effect/testing/TestClock"
  */
 export interface Options {
   /**
-   * The wait fails with `TimeoutError` after the clock has advanced by this time. Default: 1 minute. The clock also advances
-   * during real I/O, by about a minute in a real second, so slow I/O needs a higher limit.
+   * The wait fails with `TimeoutError` after the clock has advanced by this time. Default: 1 minute. The test clock
+   * keeps advancing while a node waits for real I/O, by about one minute per real second. So slow I/O needs a higher
+   * limit.
    */
   readonly atMost?: Duration.Input | undefined
 }
 
 /**
- * Builds the layers of several nodes at the same time, and advances the `TestClock` until all are built. Returns the services
- * of each node, in the order of the layers. The nodes stop when the scope closes, and the clock advances if that needs time.
+ * Builds the layers of several nodes at the same time, and advances the `TestClock` until all are built. Returns the
+ * services of each node, in the order of the layers. The nodes stop when the scope closes. If a node waits for a timer
+ * while it stops, the clock advances again.
  *
  * As with `Gossip.provideNode`, a node is not ready until its whole layer is built.
  *
@@ -142,7 +144,7 @@ const advanceDuring = Effect.fnUntraced(function*<A, E, R>(
     yield* TestClock.adjust(step)
   }
   const error = new Cause.TimeoutError(describe(Duration.format(limit)))
-  // do not wait for the fiber, because an uninterruptible wait may end only when its node stops
+  // Interrupt the fiber without waiting for it. The fiber may be uninterruptible, and end only when its node stops.
   fiber.interruptUnsafe()
   return yield* error
 })

@@ -65,14 +65,14 @@ export interface Timeline {
 export interface SvgOptions {
   /**
    * Time window in milliseconds. Default: the whole run. The picture of a failed run starts 5 seconds before its first
-   * fault or the first step of {@link text}, whichever is earlier.
+   * fault, or before the first line that {@link text} prints, whichever is earlier.
    */
   readonly window?: readonly [from: number, to: number] | undefined
   /** Width in pixels. Default: 1600. */
   readonly width?: number | undefined
   /**
-   * Name of a node. The picture highlights the messages of this node. The line of every other node shows how that node
-   * sees this one.
+   * Name of a node. The picture highlights the messages of this node. The line of every other node shows whether that
+   * node sees the named one as alive, suspected, dead or left.
    */
   readonly focus?: string | undefined
   /** Whether the picture also shows routine messages, such as pings and digests. Default: false. */

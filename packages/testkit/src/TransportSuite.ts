@@ -71,9 +71,9 @@ export interface Options<R = never, E = never> {
   readonly layer: (options: OpenOptions) => Layer.Layer<Transport, TransportError | GossipError, R>
 
   /**
-   * Opens a transport whose connections reach yours, but skip its handshake: usually the transport below yours. The suite
-   * checks that many unfinished handshakes from it cannot keep cluster members from connecting. A transport with
-   * `protection` needs this option.
+   * Opens a transport that can connect to yours, but never performs your handshake. Usually this is the plain transport
+   * that yours wraps. The suite opens many such connections, and checks that cluster members can still connect. This
+   * option is required if your transport sets `protection`, which means that it uses a cluster key or TLS.
    */
   readonly stranger?: ((options: OpenOptions) => Layer.Layer<Transport, TransportError | GossipError, R>) | undefined
 

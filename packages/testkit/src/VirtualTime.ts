@@ -2,7 +2,7 @@
  * A clock and a scheduler that run programs in virtual time: when all fibers wait, time jumps to the next timer.
  *
  * Everything runs synchronously and in an order that depends only on the program. Two runs of the same program are
- * therefore identical, as long as it does not use the clock, randomness or timers of the host.
+ * therefore identical, as long as it does not use the clock, randomness or timers of the host (the JavaScript runtime).
  *
  * **When to use**
  *
@@ -68,8 +68,8 @@ export interface Options {
   /** Wall clock time at the start, in milliseconds since 1970. Default: 2026-01-01T00:00:00Z. */
   readonly epoch?: number | undefined
   /**
-   * Maximum number of tasks and timers at one instant. A program that exceeds it fails with `Livelock`, because a loop
-   * that never sleeps would otherwise run forever. Default: 1,000,000.
+   * Maximum number of tasks and timers that run at one instant, that is, without virtual time advancing. A program that
+   * exceeds it fails with `Livelock`, because a loop that never sleeps would otherwise run forever. Default: 1,000,000.
    */
   readonly maxTasksPerInstant?: number | undefined
 }

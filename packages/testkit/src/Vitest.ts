@@ -155,7 +155,8 @@ function tester(define: typeof test | typeof test.only): SimulationTest {
     // copy the seeds, because vitest may repeat the test, and an iterator can be read only once
     const prepared = isExploration(rest) && typeof rest.seeds === "object" ? { ...rest, seeds: [...rest.seeds] } : rest
     const isInterruptible = "clock" in rest && rest.clock === "TestClock"
-    // disable vitest's timeout in virtual time, because a timeout error would hide the run's own error
+    // In virtual time, disable vitest's timeout and check the duration after the run. Vitest cannot interrupt such a
+    // run, and its timeout error would hide the run's own error.
     const limit = isInterruptible ? timeout === undefined ? {} : { timeout } : { timeout: 0 }
     define(name, limit, async (context) => {
       const start = Effect.runSync(Clock.currentTimeMillis)

@@ -9,8 +9,9 @@
  *
  * **Details**
  *
- * An accepted socket counts as an unfinished handshake until you call `admit` or `open`, so run your handshake first. The
- * endpoint resets the socket and interrupts its handler after 10 seconds, or if `Transport.HandshakeLimit` displaces it.
+ * An accepted socket counts as an unfinished handshake until you call `admit` or `open`, so run your handshake first.
+ * The endpoint resets the socket and interrupts its handler after 10 seconds, or earlier if there are too many
+ * unfinished handshakes (`Transport.HandshakeLimit`).
  *
  * @since 0.1.0
  */
@@ -59,7 +60,7 @@ export interface TcpSocket {
   admit(): void
   /** Whether the endpoint has reset the socket, because the peer had not finished the handshake. */
   readonly isHandshakeAborted: boolean
-  /** Admits the peer, begins to read, and returns the connection. Call it at most once. */
+  /** Calls `admit`, begins to read, and returns the connection. Call it at most once. */
   open(): Connection
   /** Sends a TCP reset, and discards the unsent bytes. */
   reset(): void
@@ -76,7 +77,10 @@ export interface TcpEndpoint extends Pick<Transport["Service"], "address" | "rea
   readonly accept: (
     handler: (from: Address, socket: TcpSocket) => Effect.Effect<void>
   ) => Effect.Effect<void, TransportError<Closed>, Scope.Scope>
-  /** The unfinished handshakes. If you call `open` before a handshake, run that handshake in this limit. */
+  /**
+   * Limits the number and the duration of unfinished handshakes. `open` ends the endpoint's own supervision of a
+   * socket, so if your handshake takes place after `open`, run it with `handshakes.run`.
+   */
   readonly handshakes: HandshakeLimit
   /** Returns the reason why the endpoint can never connect to an address, or `undefined`. */
   readonly checkRoute: (to: Address) => Unreachable | undefined

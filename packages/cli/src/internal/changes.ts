@@ -9,7 +9,7 @@ export type Change =
   | { readonly _tag: "Event"; readonly seenBy: string } & Event
   | { readonly _tag: "Problem" | "Solved"; readonly at: number } & Problem
 
-/** An event is shown only once if other nodes report it too within this many milliseconds. */
+/** If several nodes report the same event within this many milliseconds, only the first report is shown. */
 const duplicateWindow = 30_000
 
 /** Identifies a problem across overviews. The key leaves out the message, which can contain figures that change. */

@@ -41,9 +41,9 @@ const listen = (port: number) =>
 /**
  * Serves the dashboard until the scope closes, and returns its URL.
  *
- * With `requiresToken`, the page requires a newly generated token, which the URL contains. The token of the nodes is
- * never used for this, because an open page keeps sending its token to the port, where another program may listen
- * later.
+ * With `requiresToken`, the page requires a newly generated token, which the URL contains. The page never gets the
+ * nodes' own token (`GOSSIP_HTTP_TOKEN`). An open page keeps sending its token to this port, so a program that listens
+ * there later could steal that token.
  */
 export const serve = Effect.fnUntraced(
   function*(source: Source, port: Option.Option<number>, { requiresToken }: { readonly requiresToken: boolean }) {

@@ -45,7 +45,10 @@ const styleOfLevel = (level: string): Style => {
   return /ERROR|FATAL/.test(level) ? "red" : "dim"
 }
 
-/** Shortens the start of a line of Effect's default logger, and marks its level. */
+/**
+ * Shortens the prefix of Effect's default logger, and colours the level. For example, `[14:05:00.123] WARN (#7):`
+ * becomes `14:05:00 WARN`. The level `INFO` is left out.
+ */
 const showLine = (line: string, { paint }: Screen): string =>
   line.replace(nodeAnnotations, "").replace(
     /^\[([\d:]{8})\.\d+\] ([A-Z]+) \(#\d+\):?/,

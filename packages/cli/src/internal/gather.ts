@@ -21,13 +21,13 @@ export interface Answer extends Overview.Report {
 
 export const concurrency = 256
 
-/** Maximum number of relays. One is usually enough, but during a partition each side needs its own. */
+/** Maximum number of relays. One is usually enough, but during a partition the command needs a relay on each side. */
 const maxRelays = 4
 
 /** The time that a relay waits for the answers of its members, in milliseconds. */
 const relayTimeout = 2000
 
-/** Asks each target for its own document. */
+/** Asks each target for its status document. Fails if no target answers. */
 export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) {
   const request = { path: "/status", answer: Status.Document, timeout }
   const ask = Effect.fnUntraced(function*(target: Target) {
@@ -61,8 +61,9 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
 })
 
 /**
- * Converts the times of a report from the relay's clock to the clock of this process. The exact offset is unknown, so
- * `askedAt` becomes the earliest possible time, and `receivedAt` the latest.
+ * Converts the times of a report from the relay's clock to the clock of this process. The exact offset between the
+ * clocks is unknown: the relay wrote its own document at some time between this process's request and the arrival of
+ * the answer. So `askedAt` becomes the earliest possible time, and `receivedAt` the latest.
  */
 const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report => ({
   document: report.document,

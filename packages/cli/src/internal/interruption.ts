@@ -1,4 +1,7 @@
-/** Ctrl-C is the normal end of some commands, so it must not look like an error to a shell or a package manager. */
+/**
+ * Records whether Ctrl-C is the normal end of the running command, as it is for `watch`. The process then exits with
+ * the code 0, so that a shell or a package manager does not report an error.
+ */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"

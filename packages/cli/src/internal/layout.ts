@@ -43,8 +43,8 @@ export const listNames = (names: ReadonlyArray<string>, limit = 3): string => {
 export const compareNames = new Intl.Collator("en", { numeric: true }).compare
 
 /**
- * Breaks a text into lines at spaces. The first line starts with `lead`, and the others with `nextLead`. By default they
- * are indented to match.
+ * Breaks a text into lines at spaces. The first line starts with `lead`, and the others with `nextLead`. The default of
+ * `nextLead` is as many spaces as `lead` is wide.
  */
 export const wrap = ({ width }: Screen, lead: string, text: string, nextLead?: string): Array<string> => {
   if (width === Infinity) return [lead + text]

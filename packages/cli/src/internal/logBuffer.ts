@@ -8,14 +8,15 @@ import * as Semaphore from "effect/Semaphore"
 import type { Entry } from "./devLog.ts"
 
 /**
- * The buffer is printed early after this time from its first line, or when it has `maxBufferedLines` lines. If the
- * cluster is not ready by then, the log may tell why.
+ * If the cluster is still not ready this long after the first line, or after `maxBufferedLines` lines, the buffer is
+ * printed anyway, because the log may show what is wrong.
  */
 const maxBufferTime = "10 seconds"
 const maxBufferedLines = 200
 
 /**
- * Matches the log lines about joins. They are dropped from the buffer once the cluster is ready, as they add nothing.
+ * Matches the log lines about joins. Once the cluster is ready, these lines are dropped from the buffer, because the
+ * message "The cluster is ready" already says that the nodes have joined.
  */
 const joined = / INFO \(#\d+\): (member \S+ at \S+ joined: it is new|joined the cluster through .*) \{ node: '/
 

@@ -12,8 +12,9 @@ import * as Interruption from "./interruption.ts"
 const stop = () => process.emit("SIGTERM", "SIGTERM")
 process.on("SIGHUP", stop)
 process.stdout.on("error", stop)
-// Ignore the second SIGINT. A package manager repeats the signal of Ctrl-C, and the repetition may arrive after
-// `runMain` has removed its own listener.
+// Ignore the second SIGINT. After Ctrl-C, this process gets one SIGINT from the terminal, and a package manager
+// forwards another one. The second may arrive after `runMain` has removed its own listener, and would then kill the
+// process.
 process.once("SIGINT", () => process.once("SIGINT", () => {}))
 
 /** Exits after all output is written, because writes to a pipe may still be pending. */

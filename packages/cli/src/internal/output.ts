@@ -1,6 +1,7 @@
 /**
- * Prints the results and errors of the commands, as text or as JSON. All output goes through this module, which escapes
- * the strings first. So no view can print unescaped text from a node.
+ * Prints the results and errors of the commands, as text or as JSON. A "view" is a function that formats a value as
+ * text. This module escapes all strings of a value before a view gets it, so text from a node cannot control the
+ * terminal.
  */
 import * as CliOutput from "effect/cli/CliOutput"
 import * as Flag from "effect/cli/Flag"
@@ -27,7 +28,7 @@ const render = Effect.fnUntraced(function*<A>(value: A, view: View<A>) {
 
 export const print = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.log)
 
-/** Prints to standard error, so that a program can still parse the result. */
+/** Prints a remark to standard error, so that standard output contains only the result, which a program can parse. */
 export const note = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.error)
 
 export const showFailure: View<Pick<Failure, "error" | "remedy">> = ({ error = "", remedy }, screen) => [

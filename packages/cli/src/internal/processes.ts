@@ -21,7 +21,10 @@ export interface Process {
   readonly ended: Effect.Effect<number | string>
 }
 
-/** Starts a program with the runtime of this command. Closing the scope kills it, so call {@link stop} before. */
+/**
+ * Starts a program with the runtime of this command. Closing the scope kills the process, so call {@link stop} first to
+ * let it end normally.
+ */
 export const start = Effect.fnUntraced(function*<R>({ args, env, hasInput, onLine }: Options<R>) {
   const handle = yield* ChildProcess.make(process.execPath, args, {
     env,
@@ -46,7 +49,10 @@ export const start = Effect.fnUntraced(function*<R>({ args, env, hasInput, onLin
 /** Time to wait for the processes to end. A stopping node takes up to 20 s to hand its data over to other nodes. */
 const stopTimeout = "25 seconds"
 
-/** Waits for another Ctrl-C. Package managers repeat the first one, so signals in the first second do not count. */
+/**
+ * Waits for another Ctrl-C. Signals in the first second do not count, because a package manager forwards the first
+ * Ctrl-C as an additional SIGINT.
+ */
 const awaitSecondCtrlC = Effect.andThen(
   Effect.sleep("1 second"),
   Effect.callback<void>((resume) => {

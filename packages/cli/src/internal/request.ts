@@ -1,7 +1,8 @@
 /**
  * Sends one request to the routes of `GossipHttp`.
  *
- * Effect's `HttpClient` does not fit here. A request must go to a socket, or to one chosen address of a DNS name.
+ * The module uses Node's HTTP client instead of Effect's `HttpClient`, because a request must go to a Unix socket, or
+ * to one chosen address of a DNS name.
  */
 import * as Effect from "effect/Effect"
 import * as Redacted from "effect/Redacted"
@@ -75,7 +76,9 @@ const exchange = (target: Target, { maxSize = 4, method, path }: Request<unknown
     }
   })
 
-/** Returns the body of a successful answer. It follows no redirect, so the token reaches only the given host. */
+/**
+ * Returns the body of a successful answer. The function follows no redirect, so the token reaches only the given host.
+ */
 export const fetchBody = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
   const problem = `it has not answered within ${request.timeout / 1000} s`
   const { body, status } = yield* Effect.timeoutOrElse(exchange(target, request), {

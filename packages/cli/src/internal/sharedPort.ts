@@ -20,7 +20,7 @@ const maxConnections = 10_000
 
 const socketOptions = { allowHalfOpen: true, noDelay: true }
 
-/** Returns the address behind a link that a process has printed. */
+/** Returns the host and port of a URL that a process has printed, as in "Listening on http://localhost:3000". */
 export const targetOf = (link: string): Target | undefined => {
   if (!URL.canParse(link)) return undefined
   const { hostname, port } = new URL(link)
@@ -55,8 +55,8 @@ const forward = (client: Net.Socket, [target, ...others]: ReadonlyArray<Target>)
 }
 
 /**
- * Listens until the scope closes, and returns the link. Each connection goes to the next target that accepts it.
- * Fails if the port is taken.
+ * Listens until the scope closes, and returns the URL of the proxy. Each connection goes to the next target that
+ * accepts it. Fails if the port is taken.
  */
 export const serve = Effect.fnUntraced(function*(port: number, targets: () => ReadonlyArray<Target>) {
   const clients = new Set<Net.Socket>()

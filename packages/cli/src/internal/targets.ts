@@ -17,7 +17,7 @@ export type Target =
   | { readonly _tag: "Local" } & RunningNodes.RunningNode
   | {
     readonly _tag: "Remote"
-    /** The URL with the IP address. */
+    /** The name of the target in the output: its URL, with the IP address in place of the host name. */
     readonly name: string
     readonly url: URL
     readonly address: string
@@ -26,7 +26,10 @@ export type Target =
 
 /** Tells a command which nodes to ask, and how long to wait for them. */
 export interface Source {
-  /** Returns at least one target. A command that keeps running calls this again and again. */
+  /**
+   * Finds the current targets, and fails if there is none. A long-running command such as `watch` runs this effect for
+   * each poll.
+   */
   readonly targets: Effect.Effect<ReadonlyArray<Target>, Failure>
   /** The time that a node has for its answer, in milliseconds. */
   readonly timeout: number

@@ -42,7 +42,8 @@ const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArra
       const seen = names.filter((_, column) => sees?.[column] === status)
       const lead = `    ${String(seen.length).padStart(digits)} ${padEnd(label(screen, status), 11)}`
       if (seen.length === names.length) return [`${lead}all nodes`]
-      // Name the members only if at most half of them have this status, because the exceptions matter most.
+      // If more than half of the members have this status, print "all others" instead of their names, because the
+      // reader is looking for the exceptions.
       return seen.length === 0
         ? []
         : wrap(screen, lead, 2 * seen.length > names.length ? "all others" : listNames(seen))

@@ -13,7 +13,7 @@
  *   repairs a loss within about one round. `DirectMail` leaves the repair to anti-entropy, which takes seconds.
  * - **Zones**: an origin with a `zone` sends the payload to one node of each other zone, which passes it on there.
  *   Nodes announce the rumor in their own zone. One or two announcements enter each zone, in case that node has failed.
- *   Members without a zone get the rumor directly. A node that sees over 64 other zones ignores them.
+ *   Members without a zone get the rumor directly. A node that sees over 64 other zones ignores zones altogether.
  *
  * @since 0.1.0
  */

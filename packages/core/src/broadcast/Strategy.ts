@@ -149,11 +149,11 @@ export interface Host {
   readonly announce: (to: Address, rumors: ReadonlyArray<Rumor>) => void
   /**
    * Announces a rumor to the given number of peers. One of them is always the node with the next name in alphabetical
-   * order. This guarantees that every node has a predecessor that announces every rumor to it. Rumors that arrive
-   * within a short time are announced together.
+   * order, so every node hears of every rumor from the node before it. Rumors that arrive within a short time are
+   * announced together.
    *
-   * With `inOwnZone`, the node chooses these peers in its own zone. It adds the node with the next name if that has no
-   * zone.
+   * With `inOwnZone`, the node chooses these peers in its own zone. It also announces the rumor to the node with the
+   * next name, if that node has no zone.
    */
   readonly lazyPush: (rumor: Rumor, peers: number, inOwnZone?: boolean) => void
   readonly send: (to: Address, message: StrategyMessage) => void
@@ -173,7 +173,10 @@ export interface Host {
   readonly setTimer: (delay: number, onTimer: () => void) => void
   /** Returns a rumor that this node holds. */
   readonly rumor: (id: number) => Rumor | undefined
-  /** Returns when a peer last requested a rumor over a connection, on the clock of `now`, or else `-Infinity`. */
+  /**
+   * Returns the last time at which a peer requested a rumor over a connection, on the same clock as `now`. Returns
+   * `-Infinity` if no peer has done so.
+   */
   readonly pulledAt: (rumor: Rumor) => number
   /** Counts a message that the strategy refuses, with the given reason. */
   readonly drop: (reason: string) => void

@@ -1,5 +1,6 @@
 /**
- * The parts of the broadcast protocol from which the folder `topic` builds the protocol of a node: see `upperLayer.ts`.
+ * Exports the parts of the broadcast protocol from which the folder `topic` builds the protocol of a node. `topic` adds
+ * order and reliability on top of the broadcast, and `upperLayer.ts` defines the interface between the two.
  */
 export type { Options } from "./internal/environment.ts"
 export { isFireAndForget } from "./internal/fireAndForget.ts"

@@ -39,7 +39,10 @@ export interface Context {
   readonly nodes: ReadonlyMap<string, RunsByIncarnation>
   /** The retired incarnations. The set contains every dot with such an incarnation, for all nodes. */
   readonly retired: Runs
-  /** A hash of the retired writes, as far as they were known at the latest retirement: see {@link digestBelow}. */
+  /**
+   * A hash of the writes of the retired replicas, calculated by the node that made the latest retirement. Comparing it
+   * with {@link digestBelow} shows whether another state has exactly the same writes of these replicas.
+   */
   readonly digest: number
 }
 

@@ -10,7 +10,10 @@ export interface Seal {
   readonly round: number
   /** Replicas with a lower incarnation must stop writing. */
   readonly below: number
-  /** A hash of all writes of these replicas. With it, a node can check whether it has exactly the same writes. */
+  /**
+   * A hash of all writes of these replicas. A node uses the hash to check whether it has exactly the same writes as the
+   * node that made the seal.
+   */
   readonly digest: number
   /** How long running nodes have known this seal, in milliseconds. */
   readonly age: number

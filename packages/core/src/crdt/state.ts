@@ -2,8 +2,10 @@
  * Defines CRDT states and their encoding.
  *
  * A dot identifies one write of a replica, which is one incarnation of a node. A state consists of a dot store, which
- * holds the data under their dots, and a causal context, which is the set of all dots that the state has seen.
- * `causalContext.ts` explains runs and retired incarnations, and `seal.ts` explains the seal.
+ * holds the data under their dots, and a causal context, which is the set of all dots that the state has seen. The
+ * context stores write numbers as *runs* of consecutive numbers, such as 1 to 7. It no longer tracks the single writes
+ * of old, *retired* incarnations, and keeps only a hash of them, the *digest* (`causalContext.ts`). A *seal* announces
+ * the next retirement (`seal.ts`).
  *
  * The first line below lists the fields of an encoded state, and the other lines expand them. `kinds` are numbers that
  * identify the type of the CRDT.

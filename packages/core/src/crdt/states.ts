@@ -18,7 +18,10 @@ export interface States<S> {
   readonly merge: (a: S, b: S) => S
   /** Returns the delta that contains only a seal, which announces that old replicas will be retired. */
   readonly seal: (seal: Seal) => S
-  /** Returns the delta that retires the incarnations below a bound, or `undefined` if there are none. */
+  /**
+   * Returns the delta that retires the incarnations below a bound, or `undefined` if there are none. To save space, a
+   * state no longer tracks the single writes of retired incarnations.
+   */
   readonly retire: (state: S, bound: number) => S | undefined
   /**
    * Returns a delta with the writes of `replica`, as if it had made them with `incarnation`. That incarnation must not

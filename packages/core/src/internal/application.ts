@@ -1,6 +1,6 @@
 /**
  * Tracks when an application has finished building its layers. A node must not report that it is ready before then, and
- * `parts.ts` waits for the same moment to report unused layers.
+ * `parts.ts` waits for the same moment to warn about layers that nothing has used.
  *
  * Effect has no event for the end of a build. So `asApplication` wraps the application's layer, and reports the end to
  * a `Build` object.
@@ -72,8 +72,8 @@ export class Build {
   }
 
   /**
-   * Runs before a successful build releases its layers. Marks a node as not ready if the release is due to a failure,
-   * and another build on that node has failed.
+   * Runs before a successful build releases its layers. If the layers are released because of a failure, it marks each
+   * node as not ready on which another build has failed.
    *
    * This happens if two applications share a node, one fails to build, and nobody catches the failure. Effect then also
    * releases the other application. The node must not be ready meanwhile, because a rolling deploy would continue.
@@ -122,8 +122,9 @@ export const asApplication = <A, E, R>(
   Layer.unwrap(Effect.gen(function*() {
     const outer = yield* currentBuilds
     const build = new Build()
-    // End the build even if it fails or is interrupted, because another application may share its node. This finalizer
-    // runs after those of the layers. So a node that is not shared has already stopped, and does not become ready.
+    // End the build even if it fails or is interrupted, because another application may share its node. This cannot
+    // make an unshared node ready by mistake: the finalizer runs after those of the layers, so such a node has already
+    // stopped.
     yield* Effect.addFinalizer(() => Effect.sync(() => build.afterRelease()))
     const context = Context.add(Context.make(UseGossipProvideNode, {}), Enclosing, [...outer, build])
     return make(build).pipe(

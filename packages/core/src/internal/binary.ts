@@ -1,4 +1,7 @@
-/** Encodes application values according to their schemas, using the evolvable mode of `SchemaBinary`. */
+/**
+ * Encodes application values according to their schemas, using the mode of `SchemaBinary` that lets a schema gain and
+ * lose fields (the evolvable mode).
+ */
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"

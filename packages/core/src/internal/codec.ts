@@ -30,8 +30,9 @@ export interface AnyMessage {
 /**
  * The schema of a protocol's messages: a `Schema.Union` of `Schema.TaggedStruct`s, which `SchemaBinary` can encode.
  *
- * A tag has 1 to 128 ASCII characters without white space. No other required field may be a single literal. Give each field
- * a `fieldId` and a bound, and never use the number of a removed field again. Older nodes skip new optional fields.
+ * A tag has 1 to 128 ASCII characters without white space. Apart from `_tag`, no required field may have a single
+ * literal as its type. Give each field a `fieldId` and a bound, and never use the number of a removed field again.
+ * Older nodes skip new optional fields.
  *
  * @category models
  * @since 0.1.0
@@ -53,7 +54,8 @@ export interface Codec<In extends AnyMessage> {
 }
 
 /**
- * A hand-written codec for frequent messages. Its functions return `undefined` to leave a message to the schema.
+ * A hand-written codec for frequent messages. Its functions return `undefined` for a message that they do not handle.
+ * The general codec of the schema is then used.
  *
  * @category models
  * @since 0.1.0

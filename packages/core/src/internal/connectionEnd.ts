@@ -41,7 +41,7 @@ const encoder = new TextEncoder()
 
 /**
  * Offers a `Socket` that follows the rules of `Transport.Connection`. The methods of {@link Wire} receive the signals
- * of the peer. They never run a fiber in the call stack of their caller.
+ * of the peer. These methods never resume a waiting fiber synchronously, but schedule it.
  */
 export class ConnectionEnd implements Wire {
   /** Carries signals to the peer. Set it before you use `socket`. */

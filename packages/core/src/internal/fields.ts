@@ -8,8 +8,8 @@ export const maxNodeIdSize = 128
 export const maxClusterNameSize = 128
 
 /**
- * Maximum size of the metadata of a member in bytes: memberlist's `MetaMaxSize`. The whole message must fit into a
- * datagram.
+ * Maximum size of the metadata of a member in bytes, as in HashiCorp's memberlist (`MetaMaxSize`). A message that
+ * contains the metadata must fit into a datagram.
  */
 export const maxMetadataSize = 512
 
@@ -44,9 +44,9 @@ export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0
 /**
  * The incarnation of a member, which orders the updates about it. Only the member itself raises its incarnation.
  *
- * The first incarnation of a process is its start time as Unix time in milliseconds, as in Cassandra's generation. A
- * restarted member therefore has a higher incarnation, although it stores nothing on disk. The maximum is 2^48 - 1, a
- * time after the year 10000.
+ * The first incarnation of a process is its start time as Unix time in milliseconds, like the generation number in
+ * Cassandra. A restarted member therefore has a higher incarnation, although it stores nothing on disk. The maximum is
+ * 2^48 - 1, a time after the year 10000.
  */
 export const Incarnation = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
 

@@ -11,8 +11,8 @@
  * Before 1.0, one minor release may instead change the wire format at once. Raise all three numbers and the version of
  * the packages, and say so in the changelog.
  *
- * Files always take both steps. Never raise their `oldest`: a node keeps its old files until the next compaction, which
- * may never come.
+ * A change to the format of files always takes both releases. Never raise `oldest` for files: a node rewrites its old
+ * files only at the next compaction, which may never come.
  *
  * The records of entities and leases follow the rule for files. A new field in their JSON needs no new version, and
  * neither does a new column that is nullable or has a default. When an older release changes the record, it leaves

@@ -12,8 +12,9 @@ export const handshakeTimeout = 10_000
 const capacity = 256
 
 /**
- * If a host has more handshakes in progress than this, the host with the most is the first to lose a connection. The
- * number is well above 1, because a member can have several handshakes at once.
+ * At the limit, a new connection normally displaces the oldest one. But if any host has more than this many handshakes
+ * in progress, the host with the most loses a connection instead. The number is well above 1, because an honest member
+ * can have several handshakes at once.
  */
 const fairShare = 32
 

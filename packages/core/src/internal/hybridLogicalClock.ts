@@ -6,8 +6,8 @@
  * A time has 48 bits for the Unix time in milliseconds and 16 bits for a counter. The counter orders events within a
  * millisecond. The node name breaks ties between equal times.
  *
- * - A clock never goes back. If the wall clock goes back or stands still, the counter grows. After 65,536 events the
- *   clock is one millisecond ahead of the wall clock.
+ * - A clock never goes back. If the wall clock goes back or stands still, the counter grows. When the counter overflows
+ *   after 65,536 events, the clock advances by one millisecond, even ahead of the wall clock.
  * - When a clock receives a later time, it moves forward to this time. A peer with a wrong clock could therefore move
  *   all clocks of the cluster. To prevent this, {@link receive} refuses times that are more than
  *   {@link defaultMaxClockSkew} ahead of the wall clock. The clock accepts such times later, when the wall clock has

@@ -205,7 +205,8 @@ const parse = <S extends Schema.ConstraintDecoder<unknown>>(
     const reason = new InvalidOption({
       // the name of a nested option is its path, without the positions in lists
       option: keys.filter((key) => typeof key === "string").join(".") || "options",
-      // `undefined` means that the option was left at its default, and that this default conflicts with another option
+      // If the value is `undefined`, there is none to show. For example, the option was left at its default, and that
+      // default conflicts with another option.
       problem: isSecret || value === undefined ? expected : `got ${shorten(describeValue(value))}, ${expected}`
     })
     return new GossipError({ reason })

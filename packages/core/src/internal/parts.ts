@@ -5,8 +5,8 @@
  * The usual mistake is to combine the part and the node with `Layer.merge` instead of `Layer.provide`. The node then
  * cannot see the part, and uses its default without an error.
  *
- * A proxy around the service detects its first use. Any access counts, so a part also counts as used if the application
- * or another part calls it, and no node does.
+ * A proxy around the service detects its first use. Any access counts, so there is also no warning if only the
+ * application or another part calls the service.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -25,8 +25,8 @@ declare const setTimeout: (action: () => void, millis: number) => { readonly unr
 declare const clearTimeout: (timer: unknown) => void
 
 /**
- * Sleeps on a real timer that does not keep the process alive, as the timer of `Effect.sleep` would. It is used only
- * with the real clock, so it does not affect programs in virtual time.
+ * Sleeps on a real timer that lets the process exit meanwhile. `Effect.sleep` would keep the process alive. It is used
+ * only with the real clock, so it does not affect programs in virtual time.
  */
 const sleepInBackground = Effect.callback<void>((resume) => {
   const timer = setTimeout(() => resume(Effect.void), warningDelay)

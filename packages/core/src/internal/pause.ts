@@ -23,8 +23,8 @@ const firstRetryTurns = 50
 const testClockAge = 10_000
 
 /**
- * Detects `TestClock`. Do not export this function. Code that calls it can behave differently in a test than in
- * production, and the test then proves nothing.
+ * Detects `TestClock`. Do not export this function, because any code that calls it can behave differently in a test
+ * than in production, and the test then proves nothing.
  */
 const isTestClock = (clock: Clock.Clock): boolean => Predicate.hasProperty(clock, "adjust")
 
@@ -47,10 +47,11 @@ export const within = <A, E>(millis: number, effect: Effect.Effect<A, E>): Effec
   Effect.raceFirst(effect, Effect.as(pause(millis), undefined))
 
 /**
- * Ends when a starting node should ask its seeds again, although its timer has not fired. `round` counts from 0.
+ * Lets a starting node ask its seeds again while a `TestClock` stands still, so that a test can start a node before its
+ * seed. `round` numbers the node's attempts from 0.
  *
- * Under `TestClock`, this happens after each of the first rounds, so that a test can start a node before its seed. With
- * any other clock, the effect never ends.
+ * Under `TestClock`, the effect ends after some turns of the scheduler in each of the first 8 rounds. In later rounds,
+ * and with any other clock, it never ends, so the node waits for its normal timer.
  */
 export const earlyRetry = (clock: Clock.Clock, round: number): Effect.Effect<void> =>
   isTestClock(clock) && round < maxEarlyRetries ? yieldTimes(firstRetryTurns << round) : Effect.never

@@ -21,8 +21,8 @@ export class PauseDetector {
   }
 
   /**
-   * Returns the duration of a pause before this step, in milliseconds, or 0. Call this method at the start of each
-   * step.
+   * Returns for how many milliseconds the process was paused just before `now`, or 0. Call this method each time before
+   * handling an input or a timer.
    */
   step(now: number): number {
     const pause = now - Math.max(this.#expectedAt, this.#lastStepAt)

@@ -3,8 +3,8 @@
  * the encryption with a cluster key. The first byte is `sealedMagic`. The second one has the reason, and a flag that
  * says whether the refusing node is ready.
  *
- * Nodes with and without keys send and read these bytes, so they are not authenticated. A refusal therefore has only
- * one power: it can keep a starting node from becoming ready.
+ * Nodes with and without keys send and read these bytes, so they are not authenticated. Anyone could forge them, so a
+ * refusal is allowed only one effect: it can keep a starting node from becoming ready.
  */
 
 /** The first byte in each direction of a sealed connection. */

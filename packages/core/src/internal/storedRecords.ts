@@ -6,7 +6,7 @@ import { describeReadable, type FormatVersion, isReadable } from "./formatVersio
 /**
  * Returns the version of a store, or the reason why this release must not use the store.
  *
- * @param record the value of the store's format record, if it has one
+ * @param record the version number that the store has saved as text. A store without one has version 1
  * @param place names the store in the reason, for example `the table gossip_leases`
  */
 export const readVersion = (

@@ -67,7 +67,8 @@ export const text = (name: string): Effect.Effect<string | undefined, Config.Con
 const below = (provider: ConfigProvider.ConfigProvider, path: Array<string>): Effect.Effect<Array<string>> =>
   Effect.gen(function*() {
     const node = yield* Effect.orElseSucceed(provider.load(path), () => undefined)
-    // A missing node also counts as a variable: the parent lists the key of an empty variable, but has no node for it.
+    // If the tree has no entry at this path, count it as a variable too. That is how an empty variable appears: its
+    // parent lists its key, but loading the key gives nothing.
     const isVariable = node === undefined || (node.value !== undefined && !isServiceUrl(node.value))
     const own = isVariable ? [path.join("_")] : []
     if (node?._tag !== "Record") return own

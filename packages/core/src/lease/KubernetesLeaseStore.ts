@@ -114,7 +114,7 @@ const make = Effect.fnUntraced(function*({ name, ...connection }: typeof Options
   }
 
   // Check the permissions at the start, by trying each verb in a way that changes nothing. Otherwise a missing right to
-  // delete would show only at the first failover.
+  // delete would show only when a node crashes, and the others must delete its session.
   const probe = "access-check"
   const dryRun = call({ method: "POST", path: "?dryRun=All", body: toObject(probe, ""), response: Schema.String })
   const checkRights = Effect.all([list, get(probe), dryRun, update(probe, "", ""), remove(probe, "")])

@@ -88,7 +88,9 @@ class Staleness {
   }
 }
 
-/** Returns the key, and an effect that writes the record of this node. Closing the scope deletes the record. */
+/**
+ * Returns the key of this node's record, and an effect that writes the record. Closing the scope deletes the record.
+ */
 const ownRecord = Effect.fnUntraced(function*(store: LeaseStore["Service"], address: Address, self?: Self) {
   const key = prefix + (yield* randomId)
   let version: string | undefined
@@ -150,11 +152,13 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     if (failure !== undefined) return yield* failure
     const reading = ++readings
     const entries = (yield* store.list).filter(({ key }) => key.startsWith(prefix) && key !== record.key)
-    // Ignore the versions in a list if a later request was answered first. Its older versions would look like renewals.
+    // Ignore the versions in this list if a later request was answered first. Any change of a version counts as a
+    // renewal, so the outdated versions of this list would look like renewals.
     if (reading > observed) staleness.observe(entries)
     observed = Math.max(observed, reading)
-    // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no data
-    // that could be lost, so it expires. A process that is killed while it writes a file can leave such a record.
+    // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no
+    // data that could be lost, so it is deleted once it is stale. In a store that consists of files, a process that is
+    // killed during a write can leave an empty record.
     const canExpire = entries.filter(({ value }) => value === "" || Option.isSome(decode(value)))
     const live = yield* Effect.filter(canExpire, survives, { concurrency: 8 })
     return live.flatMap((entry) =>
@@ -186,8 +190,8 @@ export const make: Effect.Effect<Discovery["Service"], never, LeaseStore> = Leas
  *
  * **Details**
  *
- * Each node writes its address once a second, and deletes it when it stops. While nodes that have been ready renew
- * their records, a new node is not ready until it has synced with one of them. If all listed nodes have crashed, a new
+ * Each node writes its address once a second, and deletes it when it stops. If the store lists running nodes that have
+ * been ready, a new node is not ready until it has synced with one of them. If all listed nodes have crashed, a new
  * node needs up to 7 s to see that nobody renews their records.
  *
  * @category layers

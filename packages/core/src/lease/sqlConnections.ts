@@ -41,8 +41,8 @@ const withPragma = Effect.fnUntraced(function*(connection: Connection, name: str
 const syncEachCommit = 2
 
 /**
- * Lends the connection to a SQLite file. If another process writes, `use` fails at once, and runs again after a pause, for
- * up to 5 s. SQLite's own wait would block the event loop.
+ * Lends the client's SQLite connection. If another process writes, `use` fails at once, and runs again after a pause,
+ * for up to 5 s. SQLite's own wait would block the event loop.
  *
  * With `fsync`, each commit reaches the disk, whatever the application's setting `synchronous` is. Default: false.
  */
@@ -80,7 +80,7 @@ const maxQueueTime = 50
 const onConflict = { times: 10, while: (error: SqlError) => error.reason._tag === "SerializationError" }
 
 /**
- * Lends connections to PostgreSQL. After a failover, it closes the pool's idle connections to the former server. After a
+ * Lends PostgreSQL connections. After a failover, it closes the pool's idle connections to the former server. After a
  * serialization failure, `use` runs again at once, up to 10 times.
  *
  * - `dedicated` keeps one connection until it fails or hangs, so it also works while the application uses the whole

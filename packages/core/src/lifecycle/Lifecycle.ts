@@ -37,7 +37,7 @@ import type { Missing } from "../node/Readiness.ts"
  *
  * - `Staying`: the member can take it.
  * - `Leaving`: the member leaves too, or closes its own copy of the data.
- * - `Unable`: the member does not run the part that owns the data.
+ * - `Unable`: the member does not run the feature that owns the data.
  * - `Silent`: the member has not answered.
  *
  * @category models
@@ -53,8 +53,9 @@ export type HandoffStatus = "Staying" | "Leaving" | "Unable" | "Silent"
  * The node finds a member whose status is `Staying`, calls `transfer`, and asks for the status again. It tries other
  * members until one has the data and still stays, or until `leaveTimeout` has passed.
  *
- * A member must answer `Leaving` from the moment at which its own handoff begins: see `Lifecycle.isLeaving`. Otherwise
- * two nodes that leave together can give their data to each other, and lose it.
+ * A member must answer `Leaving` from the moment at which its own handoff begins. `Lifecycle.isLeaving` tells it
+ * whether its whole node is leaving. Otherwise two nodes that leave together can give their data to each other, and
+ * lose it.
  *
  * A defect in one of these functions ends only this handoff, and the node logs an error.
  *
@@ -72,9 +73,10 @@ export interface Handoff {
   /** Returns whether there is nothing to give. The node then skips the handoff. */
   readonly isEmpty: () => boolean
   /**
-   * Returns a text that identifies the state of the data. The text must change when this node writes to the data, and
-   * when it answers `Staying` to a member. With this function, the node can deliver the data early, while other
-   * layers close. The node delivers it again if the text has changed since then.
+   * Returns a text that identifies the state of the data. The text must change when this node writes to the data. It
+   * must also change when this node answers `Staying` to a leaving member, which may then hand its data to this node.
+   * With this function, the node can deliver the data early, while other layers close. The node delivers it again if
+   * the text has changed since then.
    */
   readonly revision?: () => string
   /** Asks a member whether it can take the data. The effect must return `Silent` if the member does not answer. */
@@ -91,11 +93,15 @@ export interface Handoff {
  * @since 0.1.0
  */
 export interface ReadyNodes {
-  /** Whether such nodes run, or may run. After this node has been ready, it is true only during `consult`. */
+  /**
+   * Whether the list has a node, or could not be read yet. Once this node has been ready itself, the value is always
+   * false, except while a scope of `consult` is open.
+   */
   readonly mayRun: boolean
   /**
    * Reads the list, and keeps it current until the scope closes. If `Lifecycle.mayBeReadyEarly` is true, call this
-   * before each first sync of data, because the node may already have been ready.
+   * before each first sync of data. Such a node may have become ready before it opened the data, and a node that has
+   * been ready no longer reads the list by itself.
    */
   readonly consult: Effect.Effect<void, never, Scope.Scope>
   /** Returns whether a member is one of these nodes. */
@@ -118,8 +124,8 @@ export interface ReadyNodes {
  */
 export class Lifecycle extends Context.Service<Lifecycle, {
   /**
-   * Waits until the node has joined, or goes on alone. This decision is final, unlike `Membership.hasJoined`. If the
-   * node ends before the decision, the effect never completes.
+   * Waits until the node has joined, or goes on alone. The node decides this only once, whereas `Membership.hasJoined`
+   * can change later. If the node ends before the decision, the effect never completes.
    */
   readonly joined: Effect.Effect<void>
 
@@ -134,8 +140,9 @@ export class Lifecycle extends Context.Service<Lifecycle, {
 
   /**
    * Calls `listener` at once, and after each failed attempt to join, until the scope closes. `problem` is a sentence
-   * about the cause that keeps this starting node out, such as a wrong key. It is `undefined` if no such cause is known,
-   * and in a last call when the node has joined. If the listener throws, the node logs a warning.
+   * about the cause that keeps this starting node out, such as a wrong key. It is `undefined` if no such cause is
+   * known. When the node has joined, the listener is called once more with `undefined`. If the listener throws, the
+   * node logs a warning.
    */
   readonly onRefusal: (listener: (problem: string | undefined) => void) => Effect.Effect<void, never, Scope.Scope>
 
@@ -146,12 +153,16 @@ export class Lifecycle extends Context.Service<Lifecycle, {
   readonly mayBeReadyEarly: boolean
 
   /**
-   * Returns the missing conditions, as the answer to `/ready`. After an empty list, a deploy can stop old nodes. If
-   * `mayBeReadyEarly` is true, the list always contains the condition `started`, and the node logs the remedy.
+   * Answers the readiness probe `/ready`: returns the conditions of `Readiness` that are not met. An empty list lets a
+   * deploy stop old nodes. If `mayBeReadyEarly` is true, the list always contains the condition `started`, and the node
+   * logs a warning that says to use `Gossip.provideNode`.
    */
   readonly probe: Effect.Effect<ReadonlyArray<Missing>>
 
-  /** Records that the named data begins to load. The first call after a successful `probe` logs a warning. */
+  /**
+   * Records that the named data begins to load. If `probe` has already reported the node as ready, the deploy has not
+   * waited for this data, and the node logs a warning once.
+   */
   readonly reportOpened: (name: string) => void
 
   /** Returns whether the whole node is leaving, or has left. */

@@ -56,8 +56,8 @@ import { MembershipProtocol } from "./Membership.ts"
 export const Options = Schema.Struct({
   /**
    * Time after which a member that does not answer is PFAIL, 200 ms to 1 h: Redis's `cluster-node-timeout`. Default: 15
-   * s. A node pings a member if no node has reported an answer from that member for half of `nodeTimeout`. Choose a value
-   * well above two round trips: the reports of a voter that needs half of this time to answer do not count.
+   * s. A node pings a member if no node has reported an answer from that member for half of `nodeTimeout`. Choose a
+   * value well above two round trips: the reports of a voter that needs half of this time to answer do not count.
    */
   nodeTimeout: duration("15 seconds", { minimum: "200 millis", maximum: "1 hour" }),
   /** Whether this node is a voter, as Redis's masters are. Default: true. */

@@ -1,6 +1,7 @@
 /**
  * Tells a node where the other nodes are. Provide one of these layers to `Gossip.layer`, instead of its option `seeds`
- * or in addition to it. With the option `discovery: "byo"`, a forgotten layer is a type error.
+ * or in addition to it. With the option `discovery: "byo"` (bring your own), the compiler reports an error if you
+ * forget the layer.
  *
  * `StoreDiscovery` is a further source, for nodes that share a database.
  *
@@ -73,7 +74,7 @@ export interface Self {
 }
 
 /**
- * The access of one node to a source of seeds.
+ * The result of `register`, through which a node reads from a source of seeds.
  *
  * @category models
  * @since 0.1.0
@@ -81,8 +82,9 @@ export interface Self {
 export interface Registration {
   readonly lookup: Lookup
   /**
-   * Lists the nodes that prove that the cluster runs. While there are any, a starting node is not ready until it has
-   * synced with one of them, whatever its `joinTimeout` is. It reads the list once a second.
+   * Lists the other nodes that have been ready, and so prove that the cluster already runs. While the list is not
+   * empty, a starting node is not ready until it has synced with one of them, even after its `joinTimeout`. The
+   * starting node reads the list once a second.
    */
   readonly readyNodes?: Effect.Effect<ReadonlyArray<ReadyNode>, Cause.YieldableError>
 }

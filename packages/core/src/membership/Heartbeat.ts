@@ -92,8 +92,8 @@ export const defaults: typeof Options.Type = defaultsOf(Options)
 export interface Bounds {
   /**
    * Longest time until all nodes know that a member has failed. The bound covers the time for the last heartbeat to
-   * spread, for φ to reach the threshold, and for the suspicion to expire. The bound is higher if the digests of all
-   * members do not fit into a datagram.
+   * spread, for φ to reach the threshold, and for the suspicion to expire. The bound is higher if the heartbeat
+   * counters of all members do not fit into a datagram.
    */
   readonly detection: Duration.Duration
   /**

@@ -179,11 +179,12 @@ export class Membership extends Context.Service<Membership, {
 
   /**
    * Maximum size of all sections together, in bytes: 512, or less if the datagrams of the transport are small. A
-   * section takes the bytes of its id and its content, plus 2 to 4 bytes of overhead. The node's zone is a section, too.
+   * section takes the bytes of its id and its content, plus 2 to 4 bytes of overhead. The node's zone is a section,
+   * too.
    */
   readonly maxMetadataSize: number
 
-  /** Fails with `GaveUp` when the node gives up, and with `Stopped` when it is closed. */
+  /** Fails with `GaveUp` when the node gives up restarting after defects, and with `Stopped` when it is closed. */
   readonly failure: Effect.Effect<never, GossipError<Ended>>
 }>()("@effect-gossip/core/membership/Membership") {}
 
@@ -336,7 +337,7 @@ const make = Effect.fnUntraced(function*(options: Options) {
       const result = yield* command<ForgetResult>((machine, complete) => complete(machine.forget(id)))
       if (result._tag === "StillThere") return yield* fail(new MemberStillThere({ id, address: result.address }))
       if (result._tag === "Unknown") return yield* fail(new UnknownMember({ id }))
-      // wait until the leave has been sent, because the process may exit immediately afterwards
+      // Wait until the update about the removal has been sent, because the process may exit immediately afterwards.
       yield* node.directory.sent
     }),
     probe: Effect.fn("Membership.probe")(function*(id) {
@@ -359,7 +360,8 @@ const make = Effect.fnUntraced(function*(options: Options) {
       command<void>((machine, complete) => complete(machine.contactFormerMembers(members))),
     setMetadata: Effect.fn("Membership.setMetadata")(function*(section, content) {
       yield* setSection(section, content)
-      // read the sections when the command runs, so that it never undoes a later change
+      // Read `sections` only when the command runs. Another call may change them while this command waits, and an older
+      // copy would undo that change.
       yield* command<void>((machine, complete) => complete(machine.setMetadata(pack(sections))))
     }),
     maxMetadataSize: limit

@@ -17,8 +17,9 @@
  *   confirmations lasts longer. The next probe tells a suspected member about the suspicion.
  * - A probe contains a hash of the member table. Two nodes sync when their tables have differed for some time.
  *   memberlist does not compare tables in this way.
- * - Each node keeps a connection to two members. If one closes, the port refuses a new one, and probes get no answer, the
- *   member is dead without a suspicion timeout. SWIM and memberlist do not have this rule.
+ * - Each node keeps a connection to two members. Such a member is declared dead without a suspicion timeout if its
+ *   connection closes, its port refuses a new connection, and it answers no probes. SWIM and memberlist do not have
+ *   this rule.
  * - Nodes regularly try to reach dead members and absent seeds, so that partitions heal.
  * - A node detects that its process was paused. After a pause, the node gives other members more time to answer.
  *
@@ -62,14 +63,14 @@ export const Options = Schema.Struct({
   /** Number of members that the node asks for an indirect probe, 0 to 100. Default: 3. */
   indirectProbes: integer(3, { minimum: 0, maximum: 100 }),
   /**
-   * Whether the node also probes a member over a connection if the member acks no datagram. A member that answers over the
-   * stream is not suspected. Default: true.
+   * Whether the node also probes a member over a connection if the member acks no datagram. A member that answers over
+   * the connection is not suspected. Default: true.
    */
   streamProbe: boolean(true),
   /**
-   * The members form a ring, and a node keeps a connection to this many neighbors on each side, 0 to 8. It then notices
-   * within `probeTimeout` that their process has ended. Up to `2 * watchedNeighbors` processes can end together.
-   * With 0, a killed process gets the normal suspicion timeout. Default: 1.
+   * The members form a ring, and a node keeps a connection to this many neighbors on each side, 0 to 8. The node then
+   * notices within `probeTimeout` that a neighbor's process has ended. This works for up to `2 * watchedNeighbors`
+   * processes that end at the same time. With 0, a killed process gets the normal suspicion timeout. Default: 1.
    */
   watchedNeighbors: integer(1, { minimum: 0, maximum: 8 }),
   /**
@@ -83,8 +84,9 @@ export const Options = Schema.Struct({
    */
   suspicionMaxMultiplier: integer(6, multiplier),
   /**
-   * Upper bound for the local health multiplier, 1 to 100. A node at this score waits `localHealthMax * probeInterval`
-   * for an ack. A value of 1 turns local health off, and the node does not notice pauses of its process. Default: 8.
+   * Upper bound for the local health multiplier, 1 to 100. A node with the worst local health waits
+   * `localHealthMax * probeInterval` for an ack. A value of 1 turns local health off, and the node does not notice
+   * pauses of its process. Default: 8.
    */
   localHealthMax: integer(8, multiplier),
   /**

@@ -1,8 +1,9 @@
 /**
  * A reliable stream of bytes between two members. `LocalNode` has `serve` and `connect`, which make connections.
  *
- * A connection has the handshake, the sealing and the keep-alives of the node. It ends when its peer dies, leaves, or is
- * silent for 10 s. Its bytes do not pass the mailbox, so a large transfer does not delay the protocols.
+ * The node performs a handshake on each connection, encrypts it like all its traffic, and sends keep-alives. A
+ * connection ends when its peer dies, leaves, or is silent for 10 s. Its bytes bypass the node's mailbox, so a large
+ * transfer does not delay the protocols.
  *
  * **When to use**
  *
@@ -74,15 +75,15 @@ export interface Connection {
  */
 export interface Handlers {
   /**
-   * Gets the next bytes. The network can split and join writes. The connection reads nothing until the effect has ended,
-   * so after 10 s its peer counts as silent.
+   * Gets the next bytes. The network can split and join writes. The connection reads nothing until the effect has
+   * ended. If the effect takes over 10 s, no sign of life is read meanwhile, and so the peer counts as silent.
    */
   readonly onData: (bytes: Uint8Array) => Effect.Effect<void>
   /** Runs once, also if the connection has never opened. */
   readonly onEnd?: (end: End) => Effect.Effect<void>
   /**
-   * Returns whether the connection is still needed. If not, the opener closes it after 60 s without bytes, and the
-   * acceptor after 120 s. Default: false.
+   * Returns whether the connection is still needed. If not, the node that has opened it closes it after 60 s without
+   * bytes, and the other node after 120 s. Default: false.
    */
   readonly isBusy?: () => boolean
 }

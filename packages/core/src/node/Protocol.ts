@@ -2,8 +2,8 @@
  * The interface between a node and the protocols that it runs. Membership, broadcast and replication are protocols too.
  *
  * A protocol is a state machine without I/O. The node calls its functions one at a time, and each call is a step. A
- * {@link ProtocolContext} provides time, randomness and all operations. So a simulation runs the same code as a real
- * node. `LocalNode` has `attach`, which runs a protocol.
+ * {@link ProtocolContext} provides time, randomness and all operations. A simulation only has to replace what is behind
+ * that context, and so runs the same protocol code as a real node. `LocalNode` has `attach`, which runs a protocol.
  *
  * **Example** (All nodes learn the highest number)
  *
@@ -247,7 +247,10 @@ export interface Machine<In = AnyMessage> {
   /** Handles a message from `send` of a peer. The message matches its schema. */
   readonly receive: (sender: Sender, message: In) => void
 
-  /** Returns the response to a request, or `undefined` to refuse it. After a reset, a request can arrive twice. */
+  /**
+   * Returns the response to a request, or `undefined` to refuse it. A request can arrive twice if a connection is
+   * reset.
+   */
   readonly respond?: (sender: Sender, message: In) => In | undefined
 
   /**
@@ -333,7 +336,8 @@ export const encode = <In extends AnyMessage>(messages: Messages<In>, message: N
   codecOf(messages).encode(message).slice()
 
 /**
- * The problem of a request whose peer works, but runs no protocol with this message. Expect it during a rolling deploy.
+ * The `problem` that `onResponse` gets if the peer works, but runs no protocol that handles the request. Expect this
+ * during a rolling deploy.
  *
  * @category constants
  * @since 0.1.0
@@ -342,7 +346,8 @@ export const notServed = "it runs no protocol for this request (NotServed)"
 
 /**
  * The recommended size of a request or a response, in bytes. Stop adding data to a message once it has this size. A
- * link of 1 Mbit/s transfers it in 2 s, so a reset loses little, and other requests to the peer get their turn.
+ * link of 1 Mbit/s transfers such a message in 2 s. So little is lost if the connection is reset, and other requests to
+ * the peer get their turn.
  *
  * @category constants
  * @since 0.1.0

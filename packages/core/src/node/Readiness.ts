@@ -83,8 +83,8 @@ export class Readiness extends Context.Service<Readiness, {
   readonly hasBeenReadyUnsafe: () => boolean
 
   /**
-   * Waits until the node is ready. Fails with `GaveUp` or `Stopped` if the node ends first. A layer can use it, because
-   * it does not wait for the condition `started`.
+   * Waits until the node is ready. Fails with `GaveUp` or `Stopped` if the node ends first. This effect ignores the
+   * condition `started`, which is met only when all layers are built. So a layer can use it without waiting for itself.
    */
   readonly await: Effect.Effect<void, GossipError<Ended>>
 
@@ -98,8 +98,8 @@ const warningDelay = 30_000
 const notReady = { kind: "NotReady", severity: "Error" } as const
 
 /**
- * Creates the service for a node. After `failure` has failed, the condition `running` is missing. The `status` of the
- * `node` shows the missing conditions.
+ * Creates the service for a node. `failure` fails when the node ends, and from then on the condition `running` is
+ * missing. If `node` is given, its status document shows the missing conditions.
  *
  * @internal
  */

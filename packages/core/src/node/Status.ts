@@ -29,7 +29,9 @@ import type { Document, Event, Problem } from "./internal/statusDocument.ts"
 export { Document, Event, maxRows, Problem, Propagation } from "./internal/statusDocument.ts"
 
 /**
- * The part of the document that one layer knows. The document joins the lists and the records of all parts.
+ * The fields that one feature contributes to the status document, for example `{ topics: [...] }`. To build the
+ * document, the node concatenates each list (such as `topics`) of all contributions, and merges their `settings` and
+ * their `sections`.
  *
  * @category models
  * @since 0.1.0
@@ -39,7 +41,8 @@ export type Part = Partial<
 >
 
 /**
- * Returns the answer for a key, or `undefined` if this node does not know the key. It must change nothing.
+ * A query that an operator can run on a node. It returns the answer for a key, or `undefined` if this node does not
+ * know the key. It must change nothing.
  *
  * @category models
  * @since 0.1.0
@@ -56,7 +59,7 @@ export interface Diagnosis {
   readonly kind: string
   /** Default: `Warning`. */
   readonly severity?: Problem["severity"]
-  /** Default: this node. */
+  /** The names of the nodes that an operator should look at. Default: this node. */
   readonly nodes?: ReadonlyArray<string>
   readonly about?: string
   /**
@@ -64,7 +67,7 @@ export interface Diagnosis {
    * application, which must not appear in the document.
    */
   readonly text?: string
-  /** Default: the text after its first sentence. */
+  /** What an operator should do. Default: all sentences of the problem's text except the first one. */
   readonly remedy?: string
   /** Returns whether the problem is still active. Default: it is active as long as the warning recurs. */
   readonly isActive?: () => boolean
@@ -109,7 +112,10 @@ export class Status extends Context.Service<Status, {
   /** Runs the lookup with this name. Returns `undefined` if this node has no such lookup, or does not know the key. */
   readonly lookUp: (name: string, key: string) => Effect.Effect<Schema.Json | undefined>
 
-  /** Adds a lookup until the scope closes. For example, `GossipCluster` finds the shard of an entity with `entity`. */
+  /**
+   * Registers a lookup under a name until the scope closes. For example, `GossipCluster` registers a lookup named
+   * "entity", which finds the shard of an entity.
+   */
   readonly addLookup: (name: string, lookup: Lookup) => Effect.Effect<void, never, Scope.Scope>
 }>()("@effect-gossip/core/node/Status") {}
 
@@ -122,8 +128,9 @@ const maxSectionSize = 64 * 1024
  *
  * **Details**
  *
- * `read` runs for each document. If it fails, takes over 1 s or returns over 64 KiB or 32 levels, the document lacks the section, and
- * has the problem `StatusIncomplete`. Everybody who may read the status sees the section, so keep secrets out of it.
+ * `read` runs for each document. If it fails, takes over 1 s, or returns a value that is larger than 64 KiB or nested
+ * more than 32 levels deep, the document lacks the section, and has the problem `StatusIncomplete`. Everybody who may
+ * read the status sees the section, so keep secrets out of it.
  *
  * @category accessors
  * @since 0.1.0

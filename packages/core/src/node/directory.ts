@@ -1,7 +1,7 @@
 /**
  * The interface between a node and its membership protocol. The node does not find members itself. It looks them up in
- * a `Directory`, which the membership protocol provides. In return, that protocol gets operations that no other one
- * has.
+ * a `Directory`, which the membership protocol provides. The membership protocol also gets some operations
+ * (`DirectoryContext` and `DirectoryHost`) that other protocols do not have.
  */
 import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -25,7 +25,10 @@ export interface Directory {
   readonly isSeed: boolean
   /** Returns whether an address belongs to no member, neither a live nor a dead one. */
   readonly isStranger: (address: Address) => boolean
-  /** Returns this node's encoded update about itself, for `admit` at a peer. Returns undefined if this node has left. */
+  /**
+   * Returns this node's encoded update about itself. The node sends it in a handshake, and the peer passes it to
+   * `admit`. Returns undefined if this node has left.
+   */
   readonly describeSelf: () => Uint8Array | undefined
   /**
    * Decides whether an unknown peer may open a connection. `decide` runs once, in this step or in a later one.
@@ -41,18 +44,19 @@ export interface Directory {
 }
 
 /**
- * The nodes that may answer a request. `Anyone`: any node at the address. `Seed`: only a node that has this address as
- * a seed, or that has no seeds.
+ * The nodes that may answer a request to an address. With `Anyone`, any node at that address may answer. With `Seed`,
+ * the node there must be a seed: it lists its own address among its seeds, or has no seeds.
  */
 export type Recipient = "Anyone" | "Seed"
 
 /**
- * A change of the connection from `DirectoryContext.watch`. Each event except `Opened` is the last one.
+ * A change of the connection from `DirectoryContext.watch`. After any event other than `Opened`, no further event
+ * follows.
  *
  * - `Closed`: the other side has closed the open connection without announcing it, and not in reply to bytes from this
  *   node. The operating system does this when a process ends.
- * - `Refused`: the connection has not opened, because the port is closed, or another node has it. In addition, the
- *   member has no open watch connection to this node.
+ * - `Refused`: the connection has not opened, because the port is closed, or another node now uses the port. In
+ *   addition, the member has no open watch connection to this node.
  * - `Failed`: any other end.
  */
 export type WatchEvent = "Opened" | "Closed" | "Refused" | "Failed"
@@ -93,15 +97,18 @@ export interface DirectoryProtocol<In extends AnyMessage, M extends KernelMachin
   /** The tags of messages that get their own datagram, without piggybacked messages. */
   readonly alone?: ReadonlyArray<In["_tag"]>
   /**
-   * The tags of messages that test whether a node exists at an unknown address. The node may send one such message per
-   * minute to that address, even if it has received nothing from there.
+   * The tags of messages that test whether a node exists at an unknown address. Normally, such an address gets no more
+   * bytes than it has sent. As an exception, the node may send it one of these messages per minute.
    */
   readonly challenges?: ReadonlyArray<In["_tag"]>
 }
 
 /** The operations with which membership controls the node. */
 export interface DirectoryHost {
-  /** Like `attach` of `LocalNode`. The node also uses the directory of the state machine. A node has only one. */
+  /**
+   * Runs the membership protocol until the scope closes, and makes the node look up members in the `directory` of its
+   * state machine. A node can have only one membership protocol.
+   */
   readonly attach: <In extends AnyMessage, M extends DirectoryMachine<In>>(
     protocol: DirectoryProtocol<In, M>,
     options?: AttachOptions<M>
@@ -115,8 +122,8 @@ export interface DirectoryHost {
   /** Maximum size of a message in a datagram, in bytes. */
   readonly maxMessageSize: number
   /**
-   * Waits until the transport has accepted all datagrams that are queued now. A busy node always has queued datagrams,
-   * so this effect waits for at most 1000 turns of the event loop.
+   * Waits until the transport has accepted all datagrams that are queued now. The queue of a busy node may never become
+   * empty, so this effect waits for at most 1000 turns of the event loop.
    */
   readonly sent: Effect.Effect<void>
 }

@@ -1,5 +1,6 @@
 /**
- * Tells the layers above a node whether the cluster runs on one machine, and gives them databases there.
+ * Tells the layers that use a node whether the whole cluster runs on one machine. If it does, they can open SQLite
+ * files that all its processes share.
  *
  * `NodeGossip.layer` sets this reference.
  */
@@ -20,8 +21,9 @@ export interface LocalMachine {
   /** Whether nodes on other machines can join. They cannot share a SQLite file with this node. */
   readonly isOnNetwork: boolean
   /**
-   * Opens the SQLite file with this name, which all processes of the cluster share, and creates it if it is missing. The
-   * file survives a reboot. This function exists only with local discovery.
+   * Opens the SQLite file with this name, which all processes of the cluster share, and creates it if it is missing.
+   * The file survives a reboot. This function exists only if the nodes find each other through a folder on this machine
+   * (local discovery).
    */
   readonly openDatabase?:
     | ((name: string) => Effect.Effect<Database, GossipError<InvalidOption>, Scope.Scope>)

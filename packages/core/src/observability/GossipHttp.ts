@@ -126,8 +126,8 @@ export const layer = (
     const status = (isWell: boolean, text: string) =>
       HttpServerResponse.text(`${text}\n`, { status: isWell ? 200 : 503 })
 
-    // a metadata section is decoded if its `Metadata.Service` layer runs in this process; otherwise it is shown as
-    // base64
+    // Each section of a member's metadata is decoded if its `Metadata.Service` layer runs in this process. Otherwise it
+    // is shown as Base64.
     const members = Effect.flatMap(
       membership.members,
       (members) => membersJson(members.map((member) => ({ ...member, metadata: Metadata.toJson(membership, member) })))

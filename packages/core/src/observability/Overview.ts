@@ -24,7 +24,7 @@ import { checkSilent, compareSight } from "./internal/comparison/sight.ts"
  */
 export const Report = Schema.Struct({
   document: Status.Document,
-  /** The Unix times in milliseconds at which the observer has asked and got the document, by the observer's clock. */
+  /** When the document was requested and received, as Unix times in milliseconds on the clock of the asking process. */
   askedAt: Schema.Finite,
   receivedAt: Schema.Finite
 })
@@ -42,7 +42,7 @@ export type Report = typeof Report.Type
  * @since 0.1.0
  */
 export const Silent = Schema.Struct({
-  /** The name of the node. If the observer does not know it, the URL at which it has asked. */
+  /** The name of the node. If the asking process does not know the name, this is the URL that it has asked. */
   name: Schema.String,
   reason: Schema.String
 })
@@ -99,9 +99,9 @@ export class Overview extends Context.Service<Overview, {
  *
  * **Details**
  *
- * If nodes disagree, a problem names those that differ from the majority. Without a majority it names both sides. A
- * node counts for a split only after it has run for 10 s, so a deploy causes no problem. The limits of a status
- * document also apply here, because a hostile node can ignore them.
+ * If nodes disagree, a problem names those that differ from the majority. Without a majority it names both sides. The
+ * check for a split cluster ignores nodes that have run for less than 10 s, so a deploy is not reported as a split.
+ * Each document is first cut to the size limits of a status document, because a hostile node can ignore those limits.
  *
  * @category constructors
  * @since 0.1.0
@@ -115,8 +115,9 @@ export const compare = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Si
   const namedBy = (isCause: (problem: Status.Problem) => boolean) =>
     new Set(known.filter(isCause).flatMap(({ nodes }) => nodes))
   const apart = namedBy(({ kind, severity }) => severity === "Error" && separations.has(kind))
-  // If a problem separates some nodes from the cluster, also leave out the nodes that have not joined. Their only seed
-  // may be a separated node, and then they cannot find each other.
+  // The comparisons of members and replicas leave out the nodes that a problem separates from the cluster (`apart`). If
+  // there are such nodes, also leave out the nodes that have not joined (`stranded`). Their only seed may be a
+  // separated node, and then they cannot find each other.
   const stranded = namedBy(({ kind }) => apart.size > 0 && (kind === "NotJoined" || kind === "Alone"))
   const together = documents.filter(({ name }) => !apart.has(name) && !stranded.has(name))
   const compared = [

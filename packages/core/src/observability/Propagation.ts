@@ -23,13 +23,14 @@
  * The node publishes a canary: a small message that spreads like the message of a topic, with the strategy of the node.
  * It times the confirmations of the members with its own clock, and subtracts half of each member's round trip.
  *
- * A canary costs each member one topic message and 3 or 4 small datagrams. The origin handles that many for each member.
+ * A canary costs each member one topic message and 3 or 4 small datagrams. The measuring node handles 3 or 4 datagrams
+ * for each member.
  *
  * **Gotchas**
  *
- * If a link is slower in one direction, the time of its member is wrong by half of the difference. Jitter has the same
- * effect, so one result can be wrong by more than 20%. The percentiles cover only the members that have confirmed the
- * canary.
+ * If a link is slower in one direction, the time measured for the member at its other end is wrong by half of the
+ * difference. Jitter has the same effect, so one result can be wrong by more than 20%. The percentiles cover only the
+ * members that have confirmed the canary.
  *
  * @since 0.1.0
  */

@@ -1,6 +1,6 @@
 /**
  * The metrics of `Propagation`, which broadcasts a test message (a canary) and measures when it reaches each member.
- * The rules of `Gossip.Metrics` apply.
+ * Like those of `Gossip.Metrics`, each metric has the attribute `node`, and disappears when the node ends.
  *
  * @since 0.1.0
  */

@@ -137,8 +137,8 @@ export type Change<K, V> =
  *
  * `liveEntries` and `liveCount` can skip states, but always reach the newest one. A small group updates them at once,
  * without a timer. A large group pauses between two updates, for 20 ms to 1 s depending on its size. `liveCount` pauses
- * if it has 100 or more subscribers at this node. For `liveEntries`, each subscriber counts once more for every 100
- * entries: for example, 10 subscribers of a group with 900 entries count as 100.
+ * if it has 100 or more subscribers at this node. `liveEntries` has the same threshold, but each of its subscribers
+ * counts as 1 + entries / 100. For example, 10 subscribers of a group with 900 entries count as 100.
  *
  * @category models
  * @since 0.1.0
@@ -259,8 +259,9 @@ export interface Presence<K, V, G = never> {
   readonly group: (name: G) => Group<K, V>
 
   /**
-   * Waits until this node has joined, and has fetched the entries of the members. It goes on with a warning if no peer
-   * can deliver some entries. Fails with `NotSynced` while the cluster refuses this node, or the transfer stalls.
+   * Waits until this node has joined, and has fetched the entries of the members. If no peer can deliver some entries,
+   * the effect logs a warning and completes without them. Fails with `NotSynced` while the cluster refuses this node,
+   * or the transfer stalls.
    */
   readonly awaitSynced: Effect.Effect<void, SyncError>
 }

@@ -10,8 +10,8 @@ export const maxEntrySize = (maxBytes: number): number => maxBytes - reserved
 export class EntryPacker {
   readonly #maxEntrySize: number
   /**
-   * Number of bytes of `room` that only the first entry may use. Further entries leave these bytes free, so that a
-   * message with several entries stays within `limit`. This keeps messages small on a slow link.
+   * The difference between the two size limits of a message, `maxBytes - limit`. Only the first entry may use these
+   * bytes, so a message with several entries stays within `limit`. This keeps messages small on a slow link.
    */
   readonly #reserve: number
   readonly #entries: Array<Uint8Array> = []

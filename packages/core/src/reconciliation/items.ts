@@ -64,9 +64,9 @@ export const hash = (key: HashKey, bytes: Uint8Array, length = bytes.length): It
 }
 
 /**
- * Returns the _check hash_ of an item, which is a second hash of 32 bits. A coded symbol (see `internal/symbols.ts`)
- * holds the XOR of some items, and the XOR of their check hashes. If the check hash of the first value equals the
- * second value, the symbol holds a single item.
+ * Returns the _check hash_ of an item, which is a second hash of 32 bits. It tells whether a coded symbol (see
+ * `internal/symbols.ts`) holds exactly one item. A symbol has two fields: the XOR of some items, and the XOR of their
+ * check hashes. With exactly one item, the second field is the check hash of the first.
  */
 export const check = (high: number, low: number): number => mixWords(0x9e3779b9, high, low)
 

@@ -77,8 +77,8 @@ export interface Differences {
   /** Called for an item that the peer has and this node lacks. `path` is the smallest compared range with the item. */
   readonly lacking: (high: number, low: number, path: Path) => void
   /**
-   * Called for a range in which the peer lacks items. `theirs` identifies the items that the peer does have (see
-   * `keyOf`).
+   * Called for a range in which the peer lacks items. `theirs` has the items that the peer does have in that range,
+   * each converted to a string with `keyOf`.
    */
   readonly surplus: (path: Path, theirs: ReadonlySet<string>) => void
   /**
@@ -225,8 +225,8 @@ export class RangeComparison<Key> implements Comparison {
     if (response._tag !== "RangesCompared") return false
     const ranges = response.ranges === undefined ? [] : unpackRanges(response.ranges)
     if (ranges === undefined || this.#unknown.length + this.#unsent.length + ranges.length > maxUnknown) return false
-    // If the peer has only deferred ranges, and has sent no entry, halve the number of ranges in the next request. That
-    // leaves more room in the response.
+    // If the peer has sent no entry, and has put off every range because its response was full, halve the number of
+    // ranges in the next request. That leaves more room in the response.
     const isStuck = response.entries === undefined && ranges.length > 0 &&
       ranges.every(({ _tag }) => _tag === "Postponed" || _tag === "Unsent")
     this.#window = isStuck ? Math.max(1, asked >>> 1) : Math.min(maxAsked, 2 * this.#window)

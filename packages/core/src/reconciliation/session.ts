@@ -165,8 +165,9 @@ export class Session<Key> {
 
   /** Returns a request that does not depend on the responses to the open ones, if there is such a request. */
   #overlapping(shares: number): SessionRequest | undefined {
-    // Request missing entries if no comparison runs, or if too many are missing. `#comparison` is also undefined while
-    // the checksums are compared. But no item is known to be missing then, so `#nextWants` returns no request.
+    // Request missing entries if no comparison runs, or if too many are missing. The first condition also holds before
+    // the comparison, while the checksums are compared. That does no harm: no item is known to be missing then, so
+    // `#nextWants` returns no request.
     if (this.#comparison === undefined || this.#lacking.size > maxFound) return this.#nextWants()
     if (this.#comparison !== this.#ranges || this.#surplus.size > maxFound) return undefined
     const request = this.#ranges.next(shares)
@@ -234,7 +235,10 @@ export class Session<Key> {
     return { _tag: "TransferEntries", ...entries.packed() }
   }
 
-  /** Returns a request for missing entries. Their number is chosen so that they fit into one response. */
+  /**
+   * Returns a request for missing entries. It asks for as many as are expected to fit into one response, judging by the
+   * average size of the entries received so far.
+   */
   #nextWants(): SessionRequest | undefined {
     const { index } = this.#set
     const { received } = this.#report

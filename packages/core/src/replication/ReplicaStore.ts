@@ -187,7 +187,8 @@ export const memory: Store = {
 
 /**
  * The store of a node. Provide a store to `Gossip.layer`, or to the layer of a single map or CRDT. Without a store, the
- * data are only in memory. With the option `store: "byo"` of the node, a forgotten store is a type error.
+ * data are only in memory. If the node has the option `store: "byo"` ("bring your own"), it is a type error to provide
+ * no store.
  *
  * @category services
  * @since 0.1.0
@@ -257,8 +258,9 @@ export const layerMemory: Layer.Layer<ReplicaStore> = layerPart(ReplicaStore, "R
 /**
  * Stores a log and a snapshot of each collection as files in a directory, using Effect's `FileSystem`. A commit needs
  * one write and one flush. Only the owner can read the files (mode 0600). The directory gets the mode 0700, unless it
- * also has other files. The layer fails with `PermissionDenied` if all users can write to the directory, unless it is
- * a volume of root: a mount point without the sticky bit, or a directory with the setgid bit of `fsGroup`.
+ * also has other files. The layer fails with `PermissionDenied` if all users can write to the directory, unless the
+ * directory looks like the volume of a container. That means that it belongs to root, and is a mount point without the
+ * sticky bit, or a directory with the setgid bit of `fsGroup`.
  *
  * A process locks its directory. After a kill, the next process takes over the lock at once if `/proc` shows that the
  * former one has ended. Otherwise, for example in another container, it waits for 3.5 s.

@@ -32,9 +32,9 @@
  * A node sees its own writes immediately. Other nodes usually see them after a few round trips. During a partition, a
  * node does not see writes from the other part of the cluster, so the value of a counter can be too low.
  *
- * Nodes retire former writers, so the state does not fill up with deploys. If a node is cut off for longer than the
- * `retention` of `Replication.Options`, its writes to a counter or to a nearly full CRDT can be lost with a warning.
- * No write is ever counted twice.
+ * Nodes remove the metadata of ended processes from the state, so the state does not grow with each deploy. If a node
+ * is cut off for longer than the `retention` of `Replication.Options`, its writes to a counter or to a nearly full CRDT
+ * can be lost with a warning. No write is ever counted twice.
  *
  * @since 0.1.0
  */
@@ -183,7 +183,10 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
     ReplicationError<UnreadableState | CounterOverflow> | GossipError<GaveUp>
   >
 
-  /** Waits until every live member has received the given write. See `ReplicatedMap.awaitStable`. */
+  /**
+   * Waits until every live member has received the given write. Fails with `NotStable` after the timeout, but the write
+   * remains valid. `ReplicatedMap.awaitStable` has the details.
+   */
   readonly awaitStable: (
     version: Version,
     options: { readonly timeout: Duration.Input }
@@ -318,8 +321,8 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
   const nextTime = (state: State): HybridLogicalClock.Time => {
     const now = clock.currentTimeMillisUnsafe()
     const seen = "timestamp" in crdt ? (crdt as unknown as WithTimestamp).timestamp(state) : Option.none()
-    // Advance the clock past the latest write of the register. The clock ignores a timestamp that is too far in the
-    // future, so a write with such a timestamp still wins over the new write.
+    // Advance the clock past the latest write of the register. The exception is a timestamp that is too far in the
+    // future. The clock ignores it, so that write still wins over the new one.
     if (Option.isSome(seen)) last = HybridLogicalClock.receive(last, seen.value, now)
     last = HybridLogicalClock.send(last, now)
     return last

@@ -424,7 +424,7 @@ const yieldAfter = 256
 
 const Lifetime = Schema.Struct({ timeToLive: duration(Infinity, lifetimeBounds) })
 
-/** Converts a time to live for the replica. Returns undefined for an entry that does not expire. */
+/** Rounds a time to live up to whole milliseconds. Returns undefined for an entry that does not expire. */
 const finite = (timeToLive: number): number | undefined => timeToLive === Infinity ? undefined : Math.ceil(timeToLive)
 
 /** What the reading and the writing functions of a map share. */
@@ -685,8 +685,8 @@ const makeWriter = <K, V>(
     )
 
   /**
-   * Fails if a write would replace an unreadable entry. Also sets `expects`, so that the check is repeated if another
-   * entry arrives before the write.
+   * Fails if a write would replace an unreadable entry. Also sets `expects` to the version that was checked. If another
+   * entry arrives before the write, the result is then `Outdated`, and the check is repeated.
    */
   const protect = (
     write: Write,

@@ -1,6 +1,6 @@
 /**
  * Operations on the copies that other members have of one collection. The first sync uses them to load the data of the
- * cluster. The hand-over uses them to give this node's data to another member before the node leaves.
+ * cluster. The handoff uses them to give this node's data to another member before the node leaves.
  */
 import * as Effect from "effect/Effect"
 import { within } from "../internal/pause.ts"
@@ -18,7 +18,7 @@ export interface Report {
   readonly state: CopyState | undefined
 }
 
-/** How long the node waits for the answer to each of its queries by datagram, in milliseconds. */
+/** The node sends a query in a datagram up to four times. These are the timeouts of the attempts, in milliseconds. */
 const datagramTimeouts = [100, 200, 400, 800]
 
 export interface Copies extends Pick<Handoff, "statusOf" | "transfer"> {
@@ -34,8 +34,8 @@ export interface Copies extends Pick<Handoff, "statusOf" | "transfer"> {
 
 export const makeCopies = (name: string, { machine, run }: Attached<ReplicaMachine>): Copies => {
   const call = <A>(fallback: A, action: (machine: ReplicaMachine, complete: (result: A) => void) => void) =>
-    // The fiber resumes while the node's state machine is still running. Yield, so that the caller continues outside of
-    // it.
+    // The fiber resumes while the node's state machine is still running. Yield, so that the caller's code does not run
+    // inside the state machine.
     run(action).pipe(Effect.orElseSucceed(() => fallback), Effect.tap(Effect.yieldNow))
   const stateAt = (peer: Peer) =>
     call<CopyState | undefined>(undefined, ({ states }, complete) => states.ask(name, peer, complete))

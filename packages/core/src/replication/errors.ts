@@ -167,8 +167,8 @@ export class NotStable extends Schema.TaggedError<NotStable>()("NotStable", {
 export class NotSynced extends Schema.TaggedError<NotSynced>()("NotSynced", {
   collection: Schema.String,
   /**
-   * `Refused`: a ready seed refuses this node, `Discovery` keeps failing, or the cluster runs and is unreachable.
-   * `Stalled`: the transfer makes no progress.
+   * `Refused`: a seed node that is ready refuses this node, `Discovery` keeps failing, or other nodes of the cluster
+   * are running but this node cannot reach them. `Stalled`: the transfer makes no progress.
    */
   kind: Schema.Literals(["Refused", "Stalled"]),
   problem: Schema.String

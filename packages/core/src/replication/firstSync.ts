@@ -12,9 +12,9 @@
  * which is called a *source*. If no reachable member is synced, for example because all nodes start at once, the node
  * merges the copies that differ from its own, and then counts as synced.
  *
- * A starting node first needs an answer from one of the *ready nodes* (`ReadyNodes`). These are the nodes that have
- * been ready and still run, according to the discovery. In this file, the *seed* is the ready member that has accepted
- * the join of this node (`lifecycle.source()`).
+ * A starting node first needs an answer from one of the *ready nodes* (`ReadyNodes`). These are the nodes that,
+ * according to the discovery, have finished starting and still run. They would have the data, if the cluster has any.
+ * In this file, the *seed* is the ready member that has accepted the join of this node (`lifecycle.source()`).
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -78,8 +78,8 @@ export interface Parts {
 export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
   const isStarting = !parts.lifecycle.hasJoined()
   yield* parts.lifecycle.joined
-  // A node without `Gossip.provideNode` can be ready before it opens its collections. It no longer reads
-  // the list of ready nodes by then, so read the list again.
+  // A node that runs without `Gossip.provideNode` can become ready before it opens its collections. A ready node stops
+  // refreshing its list of ready nodes, so the list may be outdated. Read it again.
   if (parts.lifecycle.mayBeReadyEarly) yield* parts.lifecycle.readyNodes.consult
   if (parts.node.members.size === 0 && !parts.lifecycle.readyNodes.mayRun) return
   const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.lifecycle.source() : undefined)
@@ -109,8 +109,8 @@ export const watchProgress = Effect.fnUntraced(function*(
  * time, because that is the initial value of an incarnation.
  *
  * The peers that have started before the seed come first. Younger peers follow, because clocks can be wrong. The result
- * leaves out the younger peers that have started together with this node. But it always contains at least one peer, if
- * there is any besides the seed.
+ * leaves out the younger peers that have started together with this node. But the result always contains at least one
+ * peer, if there is any besides the seed.
  */
 const secondSources = (seed: Peer, self: Member, peers: ReadonlyArray<Peer>, members: ReadonlyArray<Member>) => {
   const incarnations = new Map(members.map(({ id, incarnation }) => [id, incarnation]))
@@ -142,7 +142,10 @@ class Search {
   /** The members whose data this node has, because it has merged their copies or found them equal. */
   readonly #merged = new Set<string>()
   readonly #connecting = Semaphore.makeUnsafe(1)
-  /** Whether the last round reached too few of the ready nodes, although such nodes may run: see `#areEnough`. */
+  /**
+   * Whether an unreachable node may have the data: the last round found no synced member, and too few ready nodes have
+   * answered to prove that there is none (`#areEnough`).
+   */
   #isCutOff = false
   /** The names of the ready nodes that have answered in the last round. */
   #reached: ReadonlyArray<string> = []
@@ -177,8 +180,8 @@ class Search {
 
   /**
    * Returns whether the answers of these ready nodes prove that the cluster has no synced copy. Usually, one ready node
-   * without the collection is enough. Two kinds of nodes prove nothing, so with only those, all ready nodes must
-   * answer:
+   * without the collection is enough. But the answers of two kinds of nodes prove nothing. If only such nodes have
+   * answered, this node needs an answer from every ready node. The two kinds are:
    *
    * - A node that is leaving or has closed the collection. It may have handed its data over to an unreachable node.
    * - A node without `Gossip.provideNode` (`isPlain`). It may open the collection later.
@@ -190,7 +193,8 @@ class Search {
 
   /**
    * Returns whether an answer comes from a ready node. The seed counts as one, because it has said at the join that it
-   * is ready. But if the seed now reports `Syncing`, it does not count, because a new process may have taken its name.
+   * is ready. But if the seed now reports `Syncing`, the seed does not count, because a new process that is not ready
+   * may have taken its name.
    */
   readonly #hasBeenReady = ({ peer, state }: Report): boolean => {
     const { readyNodes, source } = this.#parts.lifecycle
@@ -335,8 +339,8 @@ class Search {
   }
 
   /**
-   * Returns whether a member is alive and not suspected. A suspect does not count, because it can stay a suspect
-   * forever: the `ClusterBus` failure detector declares no member dead without a majority.
+   * Returns whether a member is alive and not suspected. A suspected member does not count, because this node could
+   * otherwise wait for it forever: the `ClusterBus` failure detector declares no member dead without a majority.
    */
   readonly #isAlive = (id: string): boolean => this.#parts.membership.getUnsafe(id)?.status === "Alive"
 

@@ -35,10 +35,10 @@
  *
  * **Details**
  *
- * A member executes each call at most once. A handler may run for any time. A call fails when the member dies or leaves,
- * when the connection is reset, or within 15 s if the member cannot be reached. If the caller is interrupted or the
- * connection ends, the handler is interrupted. A streaming RPC delivers its elements as the handler produces them, and
- * the handler waits for a slow caller.
+ * A member executes each call at most once. A handler may run for any time. A call fails when the member dies or
+ * leaves, when the connection is reset, or within 15 s if the member cannot be reached. If the caller is interrupted or
+ * the connection ends, the handler is interrupted. A streaming RPC delivers its elements as the handler produces them,
+ * and the handler waits for a slow caller.
  *
  * A call with `{ discard: true }` returns when its handler has started. That handler then runs without the connection.
  *
@@ -133,8 +133,9 @@ export type ClientProtocol = RpcClient.Protocol["Service"] & {
  *
  * **Details**
  *
- * The first request opens a connection to the member. The connection closes when the scope closes. If the connection ends
- * earlier, all open requests fail, and the next request opens a new connection. The protocol never repeats a request.
+ * The first request opens a connection to the member. The connection closes when the scope closes. If the connection
+ * ends earlier, all open requests fail, and the next request opens a new connection. The protocol never repeats a
+ * request.
  *
  * The `RpcSerialization` must mark where each message ends, so use `layerSchemaBinary` or `layerNdjson`.
  *
@@ -327,8 +328,8 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
     toEach,
     toAll: (call) =>
       Effect.flatMap(membership.self, (self) => {
-        // Use `node.members`, which has only live peers. `membership.members` would also list all departed members on
-        // each call.
+        // Use `node.members`, which has only live peers. `membership.members` would be slower, because it builds a list
+        // that includes all departed members.
         const peers = Array.from({ length: node.members.size }, (_, index) => node.members.at(index).id)
         return toEach(isLive(self) ? [self.id, ...peers] : peers, call)
       })

@@ -90,8 +90,8 @@ export interface Channel<A> {
    * is about to lose messages of this topic, but for at most 4 s. After that, the slow member gets a gap.
    *
    * Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
-   * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`, and the message
-   * carries it in 26 more bytes.
+   * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`. The message
+   * carries the context of that span, which adds 26 bytes.
    */
   readonly publish: (
     payload: A
@@ -146,8 +146,8 @@ export interface Options<S extends Schema.Codec<unknown, unknown>> {
   readonly payload: S
   /**
    * Maximum number of messages that wait for a slow subscriber, 1 to 1,000,000. Default: 65,536. A batch counts as one
-   * message. A full buffer replaces its oldest messages with a gap, and counts them as `TopicBufferFull`. It is also
-   * full at 16 MiB more than `maxBytes` of `Broadcast.Options`.
+   * message. A full buffer replaces its oldest messages with a gap, and counts them as `TopicBufferFull`. The buffer is
+   * also full when its size exceeds `maxBytes` of `Broadcast.Options` by 16 MiB.
    */
   readonly capacity?: number | undefined
   /**

@@ -44,7 +44,10 @@ export interface Keyed {
  */
 export interface KeyPair {
   readonly publicKey: Uint8Array
-  /** Returns the secret that this pair shares with a peer, or `undefined` if the key of the peer has a low order. */
+  /**
+   * Returns the secret that this pair shares with a peer, or `undefined` if the key of the peer is unsafe (a point of
+   * low order on the curve).
+   */
   readonly sharedSecret: (publicKey: Uint8Array) => Uint8Array | undefined
 }
 

@@ -108,11 +108,14 @@ export interface Dial {
   readonly caller: Wire
   /** Returns the reason why the peer would not accept the connection now. */
   readonly refusal: () => Refusal | undefined
-  /** Starts the peer's handler, if it has one, and returns the peer's end. That end sends its signals to `toCaller`. */
+  /**
+   * Starts the peer's handler, if it has one, and returns the peer's end. That end sends its data and other signals to
+   * `toCaller`.
+   */
   readonly accept: (toCaller: Wire) => Wire | undefined
   /**
-   * Completes the caller's `connect`, which fails if there is a refusal. If the refusal is `Unreachable`, the error
-   * contains `isPortClosed`.
+   * Completes the caller's `connect`, which fails if `refusal` is defined. An `Unreachable` error also gets the flag
+   * `isPortClosed`, which says that the host has answered, but no process listens at the port.
    */
   readonly settle: (refusal: Refusal | undefined, isPortClosed?: boolean) => void
 }
@@ -137,8 +140,9 @@ export interface NetworkModel {
   ) => void
 
   /**
-   * Called when a transport opens a connection. Returns the wire to which the caller's end sends its signals, or
-   * `undefined` to discard them. If the caller stops waiting, its end sends a reset.
+   * Called when a transport opens a connection. Returns the `Wire` that receives the signals of the caller's end (data,
+   * credit for flow control, close and reset), or `undefined` to discard them. If the caller stops waiting, its end
+   * sends a reset.
    */
   readonly connect: (dial: Dial) => Wire | undefined
 }

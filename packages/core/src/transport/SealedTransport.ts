@@ -67,7 +67,8 @@ import { Transport } from "./Transport.ts"
 const settings = {
   /**
    * The current step in a migration from plain to sealed messages. Only `require` protects the cluster, so the other
-   * modes log a warning at each start. A node works with peers in the previous and the next step. Default: `require`.
+   * modes log a warning at each start. A node can talk to peers whose mode is one step before or after its own.
+   * Default: `require`.
    *
    * - `accept`: the node accepts plain and sealed traffic. It sends plain datagrams, and opens plain connections;
    * - `send`: the node accepts both. It seals its datagrams, and the connections that it opens;
@@ -206,7 +207,8 @@ export const layerConfig = (
  * file becomes unreadable or invalid, the node keeps its keys and logs a warning. Replace the file atomically with a
  * rename, so that the node never reads only a part of it.
  *
- * A change resets each connection whose peer has proven none of the new keys. All other connections stay open.
+ * After a change, the node resets each connection whose peer has not proven that it holds one of the keys in the file.
+ * All other connections stay open.
  *
  * @category layers
  * @since 0.1.0

@@ -39,8 +39,8 @@ export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
  * Called when the transport has refused a datagram or a connection. A node counts `reason` in `gossip_drops`, and logs
  * `text` at most once per minute for each reason.
  *
- * Pass `unsureFrom`, the source address, if the bytes may come from a port scan. Unless a member has this address, the
- * node then only counts the refusal.
+ * If the bytes may come from a port scan, pass their source address as `unsureFrom`. The node then logs `text` only if
+ * a member has this address.
  *
  * @category models
  * @since 0.1.0
@@ -52,7 +52,8 @@ export type RefusalReceiver = (reason: string, text: string, unsureFrom?: Addres
  *
  * **Details**
  *
- * - Acquire `reader` and `writer` once each. A connection never reconnects, has no timeout, and has no half-closed state.
+ * - Acquire `reader` and `writer` once each. A connection never reconnects, has no timeout, and has no half-closed
+ *   state.
  * - The transport can split and join chunks. An empty chunk means that bytes have arrived, but cannot be read yet.
  * - Unread bytes are bounded: a write waits while the peer does not read. Do not change bytes after writing them.
  * - A connection closes with its scope, with the scope of its reader, or with a `CloseEvent`. Closing never waits. The
@@ -70,9 +71,9 @@ export interface Connection extends Socket {
   /** Returns whether the certificate of the peer allows this node name. Default: the peer may use any name. */
   readonly certifies?: ((name: string) => boolean) | undefined
   /**
-   * The `HandshakeLimit` in which the layer above this transport should run its handshake. When the transport reaches
-   * its maximum number of connections, it can then close an unfinished handshake instead of the connection of a member.
-   * Default: the layer uses a limit of its own.
+   * A limit for unfinished handshakes, which the layer above this transport should use for its own handshake too. When
+   * the transport reaches its maximum number of connections, it can then close an unfinished handshake instead of the
+   * connection of a member. Default: the layer uses a limit of its own.
    */
   readonly handshakes?: HandshakeLimit | undefined
 }
@@ -128,7 +129,7 @@ export class Transport extends Context.Service<Transport, {
 
   /**
    * Whether datagrams travel independently of connections, as UDP does beside TCP. Only then does `Swim` take a closed
-   * port as evidence that a process has ended: see `isPortClosed` of `Unreachable`. Default: false.
+   * port (an `Unreachable` error with `isPortClosed`) as evidence that a process has ended. Default: false.
    */
   readonly hasSeparateDatagrams?: boolean | undefined
 
@@ -191,11 +192,11 @@ export class Transport extends Context.Service<Transport, {
    * only one handler at a time. Another call waits until the current scope has closed. While there is no handler, the
    * transport refuses connections, or closes them immediately.
    *
-   * A transport that refuses peers itself, as `SealedTransport` does, tells them the result of `isReady`. A transport
-   * that wraps another one passes the function on.
+   * A transport that refuses peers itself, as `SealedTransport` does, calls `isReady`, and tells the refused peer
+   * whether this node is ready. A transport that wraps another one passes `isReady` on.
    *
-   * A node limits the connections that have not finished its handshake. A transport that runs a handshake before it calls
-   * `handler` must do so in a {@link HandshakeLimit}.
+   * A node limits the number of unfinished handshakes, but sees a connection only when `handler` is called. A transport
+   * that runs its own handshake before that call must limit it with a {@link HandshakeLimit}.
    */
   readonly accept: (
     handler: Handler,

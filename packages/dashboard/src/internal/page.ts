@@ -1,8 +1,8 @@
 /**
- * Builds the page from the folder `page`, so that a clone needs no build step.
+ * Builds the page from the folder `page`, so that a clone of the repository needs no build step.
  *
- * `pnpm build` replaces the compiled form of this module with its result. So the published package needs neither React
- * nor a bundler, and it reads no file.
+ * `pnpm build` builds the page once, and replaces the compiled form of this module with one that contains the finished
+ * page. So the published package needs neither React nor a bundler, and it reads no file.
  */
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"

@@ -17,8 +17,9 @@ export const make = Effect.fnUntraced(function*(listener: string | Net.AddressIn
   // The access check of `GossipHttp` reads the address from the `HttpServer` service. Provide the address of this
   // listener, so that the check does not use a server of the application.
   const Server = Layer.succeed(HttpServer.HttpServer, { address, serve: () => Effect.void })
-  // Satisfy the requirement for `Gossip.provideNode`, so that a node that runs without it also serves the routes. The
-  // answer of `/ready` then tells the user what to change.
+  // `GossipHttp.layer` requires the marker service `UseGossipProvideNode`, which normally comes from
+  // `Gossip.provideNode`. Provide the marker here, so that the routes also work in a program that does not call that
+  // function. The answer of `/ready` then tells the user what to change.
   const Unchecked = Layer.succeed(UseGossipProvideNode, {})
   const routes = yield* HttpRouter.toHttpEffect(Layer.provide(GossipHttp.layer(options), [Server, Unchecked]))
   return yield* NodeHttpServer.makeHandler(routes, { scope: yield* Effect.scope })

@@ -21,8 +21,9 @@ const causes: Record<string, ReadonlyArray<string>> = {
 }
 
 /**
- * Fails with the error. If the faulty option came from an environment variable, the error names that variable. This
- * extends `Variables.explain` to transport errors: for example, `AddressInUse` can name `GOSSIP_PORT`.
+ * Fails with the error. If the faulty option came from an environment variable, the error names that variable.
+ * `Variables.explain` does that for `InvalidOption`, and this function also does it for transport errors. For example,
+ * `AddressInUse` can name `GOSSIP_PORT`.
  */
 export const explain = Effect.fnUntraced(function*<E>(error: E, variableOf: (option: string) => string | undefined) {
   if (!(error instanceof TransportError)) return yield* Variables.explain(error, variableOf)

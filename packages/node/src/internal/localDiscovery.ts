@@ -1,6 +1,6 @@
 /**
- * Finds the other nodes on this machine. It reads their addresses through `StoreDiscovery`, and leaves out the
- * addresses at which no process listens any more.
+ * Finds the other nodes on this machine. Each node writes its address into a shared store (`StoreDiscovery`). This
+ * module reads the addresses from there, and leaves out the addresses at which no process listens any more.
  */
 import * as StoreDiscovery from "@effect-gossip/core/lease/StoreDiscovery"
 import * as Discovery from "@effect-gossip/core/membership/Discovery"

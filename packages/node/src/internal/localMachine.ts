@@ -1,6 +1,6 @@
 /**
- * Provides the `LocalMachine` service. It tells other layers whether the node is on a network. With local discovery, it
- * also lets them open SQLite databases in the data folder of the cluster.
+ * Provides the `LocalMachine` service. It tells other layers whether other machines can reach the node. With local
+ * discovery, it also lets them open SQLite databases in the data folder of the cluster.
  */
 import { LocalMachine } from "@effect-gossip/core/internal"
 import * as Context from "effect/Context"

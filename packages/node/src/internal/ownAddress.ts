@@ -15,12 +15,12 @@ import * as Routes from "./routes.ts"
 const maxWait = 10_000
 const retryDelay = 250
 
-/** Maximum number of seeds that the choice looks at. */
+/** Maximum number of seeds that are resolved to find a route. */
 const maxSeeds = 32
 
 /**
- * Addresses from the ranges that are reserved for documentation. They are used to find the default route, because no
- * other route leads to them.
+ * Addresses from the ranges that are reserved for documentation. No network uses them, so the route to one of them is
+ * the default route of this machine.
  */
 const documentationAddresses = ["203.0.113.255", "3fff::1"]
 

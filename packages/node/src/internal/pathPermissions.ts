@@ -27,8 +27,9 @@ export const checkPathOwners = (path: string): void => {
  * Throws if all users can write to a folder. Also throws if the folder belongs to another user, and all users can write
  * to its parent.
  *
- * The second rule does not apply if a group of this process can write to the folder. A mounted volume is often writable
- * by all, and shares its folders through such a group.
+ * The second rule does not apply if a group of this process can write to the folder. This allows for mounted volumes:
+ * the root of a volume is often writable by all, and its folders belong to another user, but are shared through such a
+ * group.
  */
 export const checkNotWorldWritable = (folder: string): void => {
   const user = process.geteuid?.()

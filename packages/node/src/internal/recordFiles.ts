@@ -2,8 +2,9 @@
  * Keeps the records of local discovery in files, so that a node needs no database.
  *
  * Each node has one record, such as `node-3f9a.json`, and only that node writes it. So the files need no lock. The node
- * writes a draft and renames it, so that a reader never sees half of a record. `StoreDiscovery` deletes the records that
- * nobody renews, including empty ones. It keeps other records that it cannot decode.
+ * writes a temporary file (a "draft") and renames it, so that a reader never sees half of a record. The discovery
+ * (`StoreDiscovery`) deletes a record that nobody renews, if the record is valid or empty. It never deletes a record
+ * with content that it cannot decode.
  */
 import { LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/Lease"
 import type { Entry, LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
@@ -34,8 +35,9 @@ const readText = (path: string): string | undefined => {
 }
 
 /**
- * Makes the store for `StoreDiscovery`. It must not serve leases, because `compareAndSet` writes without comparing, and
- * `delete` is not atomic. At worst, a node loses its record while it wakes from a freeze, and writes it again after 1 s.
+ * Makes the store for `StoreDiscovery`. Do not use this store for leases, because `compareAndSet` writes without
+ * comparing, and `delete` is not atomic. For discovery that is good enough: at worst, a peer deletes the record of a
+ * frozen node just as that node renews it, and the node writes the record again after 1 s.
  */
 export const make = (folder: string): LeaseStore["Service"] => {
   const pathOf = (key: string) => Path.join(folder, key + extension)
@@ -52,7 +54,8 @@ export const make = (folder: string): LeaseStore["Service"] => {
   const read = (key: string): Entry | undefined => {
     const text = readText(pathOf(key))
     if (text === undefined) return undefined
-    // A killed process can leave a draft behind. As an empty record, the draft names no node, but it still expires.
+    // A killed process can leave a draft behind. Report a draft as an empty record, so that the discovery takes no
+    // address from it, but still deletes it when it expires.
     const value = key.endsWith(draftSuffix) ? "" : text
     // A record contains a counter that grows with each renewal, so its text can serve as its version.
     return { key, value, version: text }

@@ -43,7 +43,9 @@ export const ownAddresses = Effect.try(() => Object.entries(Os.networkInterfaces
         { address, internal }
       ) => ({
         ip: address,
-        /** Other machines usually cannot reach this address, for example on the bridge of Docker. */
+        /**
+         * True if other machines usually cannot reach this address, for example because it belongs to Docker's bridge.
+         */
         isInternal: internal || isLinkLocal(address) || /^(docker|podman|virbr|cni|br-[\da-f]{12})/.test(name)
       }))
     )

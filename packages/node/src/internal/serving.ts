@@ -65,7 +65,8 @@ export const layerSocket = ({ cluster, localDirectory, name, socket }: Settings)
 export const layerHttp = ({ httpHost: host = "127.0.0.1", httpPort: port, httpToken: token, name }: Settings) =>
   port === undefined ? Layer.empty : Layer.effectDiscard(Effect.gen(function*() {
     const { make } = yield* loadHandler
-    // Answer with 503 until the real handler exists. It needs the bound address, so it is made after `listen`.
+    // Answer with 503 until the real handler exists. That handler needs the bound address, so it can only be made after
+    // `listen`.
     let handle: Http.RequestListener = (_, response) => response.writeHead(503).end()
     const server = yield* Effect.mapError(
       listen({ host, port }, (request, response) => handle(request, response)),

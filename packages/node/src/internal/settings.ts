@@ -71,7 +71,7 @@ const otherOptions: Record<Exclude<keyof Options, keyof Given>, true> = {
  */
 const portWithSeeds = 7946
 
-/** Stands for a service that the application provides. */
+/** The value of a setting, such as `discovery`, if the application provides that service itself. */
 const custom = "custom" as const
 
 /**
@@ -239,8 +239,9 @@ export const read = Effect.fnUntraced(function*(options: Options) {
 })
 
 /**
- * Returns the name of the environment variable for an option, or `undefined` if the program has set the option. Errors
- * use the short names of nested options, so `cert` is looked up as `tls.cert`, and `token` as `httpToken`.
+ * Returns the name of the environment variable for an option, or `undefined` if the program has set the option.
+ * `option` is the name that an error uses, which can be shorter than the name in `Options`: `cert` stands for
+ * `tls.cert`, and `token` for `httpToken`.
  */
 export const variableOf = (options: Options) => (option: string): string | undefined => {
   const [name, group] = option in tlsFields ? [option, "tls"] : [option === "token" ? "httpToken" : option]

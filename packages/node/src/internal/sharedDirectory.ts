@@ -5,9 +5,9 @@
  * collection has numbered stores, `<directory>/<cluster>/<collection>/<number>`, and a process claims (locks) a free
  * one. It does this separately for each collection, because the processes may open different collections.
  *
- * The process then merges all other free stores into its own, and deletes them. There are two reasons. A free
- * store may hold the last writes of a crashed process. It may also hold deleted keys whose tombstones the cluster has
- * removed, and a later process would bring those keys back.
+ * The process then merges all other free stores into its own, and deletes them. There are two reasons. A free store may
+ * hold the last writes of a crashed process. A free store may also hold keys that are deleted later. Once the cluster
+ * has removed the tombstones of those keys, a process that opened the old store would bring the keys back.
  */
 import { Names } from "@effect-gossip/core/internal"
 import type { Readiness } from "@effect-gossip/core/node/Readiness"
@@ -96,8 +96,8 @@ export const make = Effect.fnUntraced(function*(
     try: () => prepare(directory, cluster),
     catch: toInvalidOption("directory", "You can also choose another directory (GOSSIP_DIRECTORY)")
   })
-  // Wait for the join before opening a collection. A process that gets an empty store must already know the member that
-  // has the data. Otherwise it would not wait for that data.
+  // Wait for the join before opening a collection. A process with an empty store loads the data from the members that
+  // it knows. Before the join it knows none, so it would treat the collection as empty instead of waiting for the data.
   const joined = yield* Effect.cached(Effect.flatMap(readiness, awaitJoin))
   const open: ReplicaStore.Store["open"] = (collection, options) =>
     Effect.andThen(joined, openCollection({ directory: root, onDamage }, collection, options))

@@ -2,8 +2,8 @@
  * Manages the private folder that contains the sockets of all nodes of one user on one machine. The command
  * `effect-gossip` finds the nodes through this folder.
  *
- * Next to each socket is a JSON file with the node's "label": its name, cluster and process id. So a node can be listed
- * even if it is frozen and cannot answer.
+ * Next to each socket is a JSON file with the node's "label": its name, cluster and process id. With this file, a node
+ * can be listed even if it is frozen and cannot answer.
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -78,7 +78,8 @@ const isOtherProcess = (pid: number): boolean => pid !== process.pid && orUndefi
 /** Returns whether the node still runs. If not, removes its files. */
 export const keepIfRunning = Effect.fnUntraced(function*(entry: Entry) {
   if (yield* mayBeListening({ path: entry.socket })) return true
-  // Except on Linux, a frozen process also refuses connections when its backlog is full. So check the process id too.
+  // On systems other than Linux, a refusal does not prove that the process has ended: a frozen process also refuses
+  // connections once its queue of unaccepted connections is full. So check the process id too.
   if (process.platform !== "linux" && isOtherProcess(entry.pid)) return true
   yield* remove(entry)
   return false
@@ -95,7 +96,10 @@ const unusable = toInvalidOption(
   "Set GOSSIP_LOCAL_DIRECTORY to a private, writable directory, or set GOSSIP_SOCKET=false"
 )
 
-/** Calls `listen` with a path in the first usable folder, and lists the node until the scope closes. */
+/**
+ * Calls `listen` with a path in the first usable folder, and then writes the node's label there. The files are removed
+ * when the scope closes.
+ */
 export const publish = <R>(
   localDirectory: string | undefined,
   label: Label,

@@ -16,7 +16,9 @@ export type Selection = ReadonlySet<string> | "All"
 
 export const selects = (selection: Selection, id: string): boolean => selection === "All" || selection.has(id)
 
-/** Maximum number of keys that `writtenOf` remembers. Above this number, it forgets all of them. */
+/**
+ * Maximum number of keys that this process remembers as written by itself. Above this number, it forgets all of them.
+ */
 const maxWritten = 10_000
 
 export const make = (store: PersistenceStore) => {
@@ -52,7 +54,10 @@ export const make = (store: PersistenceStore) => {
       for (const run of valid) if (selects(selection, run.id)) valid.delete(run)
     },
 
-    /** Limits a selection to the keys that this process has written, if it still knows them. */
+    /**
+     * Limits a selection to the keys that this process has written. Returns the whole selection if the process has
+     * written more than `maxWritten` keys, and so no longer remembers them.
+     */
     writtenOf: (selection: Selection): Selection => {
       const own = written
       if (own === undefined) return selection

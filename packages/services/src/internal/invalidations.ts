@@ -98,7 +98,8 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
   const unsent = new Set<string>()
   let latest = 0
 
-  // A failure is ignored here. The batch has used up its number, so the other nodes notice the gap.
+  // A failure is ignored here. The number of the failed batch is not reused, so the other nodes notice that a batch is
+  // missing.
   const publish = (isLast: boolean) =>
     Effect.suspend(() => {
       latest++
@@ -115,7 +116,7 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
   const list = yield* makeWorker(
     Effect.suspend(() => senders.set(self, latest)).pipe(Effect.ignore, Effect.delay(1000))
   )
-  // yield first, so that the keys of one tick are sent together
+  // Yield first, so that all keys that are invalidated in the same tick go into one batch.
   const send = yield* makeWorker(Effect.yieldNow.pipe(Effect.andThen(flush), Effect.map(list)))
 
   return (key: string): void => {
@@ -129,9 +130,11 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
 /**
  * Returns the members whose invalidations may not reach this node.
  *
- * While most members are alive, the result is empty: other nodes forward the invalidations of a suspect member, or
- * declare it dead. Otherwise the result contains all suspect and dead members. The node cannot wait until they are
- * declared dead, because the protocol `ClusterBus` never does that without a majority.
+ * While most members are alive, the result is empty. A suspect member is then no problem: either other nodes still
+ * forward its invalidations, or they soon declare it dead.
+ *
+ * Without such a majority, the result contains all suspect and dead members. Suspects must be included, because the
+ * membership protocol `ClusterBus` never declares a member dead without a majority.
  */
 const absentMembers = (members: ReadonlyArray<Member>): ReadonlySet<string> => {
   const alive = members.filter(({ status }) => status === "Alive")
@@ -193,8 +196,9 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
 
 const layer = Layer.merge(Batches.layer, Senders.layer)
 
-// All callers of `make` on one node share a `MemoMap`, so that `layer` is built only once for that node. A node can
-// open a topic only once, and caches are made outside of layers, where Effect would not share it.
+// All callers of `make` on one node share a `MemoMap`, so that `layer` is built only once for that node. A second build
+// would fail, because a node can open a topic only once. Effect does not share the layer by itself here, because an
+// application makes its caches outside of any layer.
 const memoMaps = new WeakMap<Membership["Service"], Layer.MemoMap>()
 
 /** Joins a channel until the scope closes. Returns the function that sends a key. */

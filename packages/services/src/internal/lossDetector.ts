@@ -17,15 +17,15 @@
  */
 
 /**
- * Time that the node waits for a missing batch, or for an unlisted sender, before it assumes a loss. The time covers
- * several rounds of anti-entropy.
+ * Time that the node waits for a missing batch, or for a sender that is not listed, before it assumes a loss. It is
+ * long enough for several rounds of anti-entropy, which can still deliver the batch.
  */
 const gracePeriod = 5000
 
 /**
- * A node that has lost all senders drops its cache a second time after this delay. The node may itself be cut off,
- * while the senders still change data. It does not repeat this further, because the senders may really have crashed,
- * and the surviving node would then keep losing its cache.
+ * A node that has lost all senders drops its cache a second time after this delay. The reason is that the node may
+ * itself be cut off, while the senders still change data. There is no third drop, because the senders may really have
+ * crashed, and the surviving node would then keep losing its cache.
  */
 const repeatTime = 60_000
 
@@ -35,7 +35,10 @@ const maxLostTime = 24 * 3_600_000
 /** Old batches can arrive for this long after a join, or after the end of their sender. */
 const replayTime = 60_000
 
-/** If this node pauses for longer, it drops its cache, because a sender may have started and ended unnoticed. */
+/**
+ * If this node is paused for longer than this time, it drops its cache, because a sender may have started and ended
+ * during the pause.
+ */
 const maxPause = 30_000
 
 const maxSenders = 16_384
@@ -50,7 +53,10 @@ interface Sender {
   latest: number
   /** The numbers of the batches that have arrived while an earlier batch is missing. */
   readonly ahead: Set<number>
-  /** Set while batches are missing: the node has waited for those up to `upTo` from the time `since`. */
+  /**
+   * Set while batches are missing. The node has been waiting since the time `since` for the batches up to the number
+   * `upTo`.
+   */
   gap: { readonly upTo: number; readonly since: number } | undefined
   isFinished: boolean
   /**
@@ -86,7 +92,10 @@ export class LossDetector {
     for (const sender of this.#senders.values()) if (sender.covered < sender.latest) this.markMissed()
   }
 
-  /** Records a batch. Returns false if the node does not have to apply it. */
+  /**
+   * Records a batch. Returns false if the node can skip the batch, because it has already received that batch, or has
+   * dropped its cache since.
+   */
   receive(
     node: string,
     id: number,
@@ -104,8 +113,8 @@ export class LossDetector {
 
   list(node: string, id: number, latest: number, now: number): void {
     const sender = this.#sender(node, id, now)
-    // Drop the cache when a lost sender returns, or when another sender appears after a loss, as in a deploy. The lost
-    // sender may have changed data until now.
+    // Drop the cache when a lost sender returns, or when another sender appears after a loss, as in a deploy. The cache
+    // was already dropped at the loss, but the lost sender may have kept changing data since then.
     const replacesLostSender = sender.unlistedAt !== undefined && this.#hasUnreplacedSender
     if (sender.isLost || replacesLostSender) {
       this.markMissed()

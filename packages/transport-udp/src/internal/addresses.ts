@@ -32,7 +32,7 @@ export const fromInet = (inet: NetAddress.InetAddress): Option.Option<Address.Ad
 
 /**
  * Returns the `Address` for a host and port from Node.js. Returns `None` for port 0, for an invalid address, and for an
- * IPv6 zone whose interface no longer exists.
+ * IPv6 zone (the `%eth0` in `fe80::1%eth0`) whose interface no longer exists.
  */
 export const fromNative = (host: string, port: number): Option.Option<Address.Address> => {
   // Skip the parser for an IPv4 address, because Node.js already writes it in the canonical form.

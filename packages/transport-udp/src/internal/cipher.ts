@@ -10,7 +10,8 @@ const privatePrefix = Buffer.from("302e020100300506032b656e04220420", "hex")
 const publicPrefix = Buffer.from("302a300506032b656e032100", "hex")
 
 /**
- * Returns the same memory as a plain `Uint8Array`. Callers expect `slice` to copy, which that of a `Buffer` does not.
+ * Returns the same memory as a plain `Uint8Array`. Callers expect `slice` to copy, but `slice` on a `Buffer` shares the
+ * memory.
  */
 const toBytes = (buffer: Buffer): Uint8Array => new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)
 
@@ -57,7 +58,8 @@ const keyPair = (bytes: Uint8Array): KeyPair => {
       })
       try {
         const secret = toBytes(Crypto.diffieHellman({ privateKey, publicKey }))
-        // Refuse a public key of low order. Some runtimes throw for such a key, and others return a secret of zeros.
+        // Refuse a public key of low order, with which the shared secret would be known to everyone. Some runtimes
+        // throw for such a key, and others return a secret of zeros.
         return Crypto.timingSafeEqual(secret, new Uint8Array(secret.length)) ? undefined : secret
       } catch {
         return undefined

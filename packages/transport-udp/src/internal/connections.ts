@@ -155,8 +155,9 @@ export const make = Effect.fnUntraced(function*(options: {
   })
 
   /**
-   * Runs the handler of an incoming connection. The handler must finish its handshake and call `admit` or `open`. If
-   * that takes over 10 s, or `HandshakeLimit` needs the room for a newer connection, this connection is reset.
+   * Runs the handler of an incoming connection. The handler must finish its handshake, and confirm that by calling
+   * `admit` or `open` on the socket. The connection is reset if this takes over 10 s, or if there are too many
+   * unfinished handshakes and `HandshakeLimit` chooses this one to close.
    */
   const serve = Effect.fnUntraced(function*(from: Address, tcp: TcpConnection, handler: Effect.Effect<void>) {
     const fiber = yield* Effect.forkChild(Effect.ensuring(handler, tcp.admitted.open), { startImmediately: true })
@@ -171,7 +172,7 @@ export const make = Effect.fnUntraced(function*(options: {
   const turn = Semaphore.makeUnsafe(1)
   const accept: TcpEndpoint["accept"] = Effect.fnUntraced(function*(handler) {
     yield* shutdown.orClosed(turn.takeScoped(1))
-    // the handlers end with the scope of the caller, or with the transport
+    // The handlers are interrupted when the scope of the caller closes, or when the transport closes.
     const scope = yield* Effect.acquireRelease(Scope.fork(transportScope), Scope.close)
     const fibers = yield* Scope.provide(FiberSet.make<void, never>(), scope)
     const fork = yield* FiberSet.runtime(fibers)()

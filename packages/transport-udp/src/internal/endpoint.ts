@@ -1,4 +1,7 @@
-/** Binds the sockets of a transport, chooses the address to advertise, and starts its TCP connections. */
+/**
+ * Binds the sockets of a transport, chooses the address to advertise, and sets up the opening and accepting of TCP
+ * connections.
+ */
 import * as Address from "@effect-gossip/core/Address"
 import type { NotBound, TransportError, UnknownHost } from "@effect-gossip/core/transport/Transport"
 import * as Effect from "effect/Effect"
@@ -45,7 +48,7 @@ export const make = Effect.fnUntraced(function*<B extends Omit<Bound, "socket">>
   const reach = addresses.makeReach(bound.address, names)
   const shutdown = Shutdown.make()
   const { accept, connect, handshakes } = yield* Connections.make({ server: bound.server, settings, reach, shutdown })
-  // this finalizer is added last and runs first, so that operations fail with `Closed` before the sockets close
+  // This finalizer is added last and runs first, so that operations fail with `Closed` before the sockets close.
   yield* Effect.addFinalizer(() => shutdown.begin)
   if (NetAddress.isLoopback(advertised) && !NetAddress.isLoopback(ip)) {
     yield* Effect.logWarning(

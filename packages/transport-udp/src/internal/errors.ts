@@ -22,7 +22,8 @@ export const closed = (cause?: unknown): TransportError<Closed> =>
 
 /** Returns the system error code, such as `EADDRINUSE`. The function searches the error and its causes. */
 export const codeOf = (error: unknown): string | undefined => {
-  // no library nests more than four causes; the limit also ends the search if the causes form a cycle
+  // Look at no more than four errors in the chain of causes. No library nests them more deeply, and the limit also ends
+  // the search if the causes form a cycle.
   for (let depth = 0; depth < 4 && typeof error === "object" && error !== null; depth++) {
     const { cause, code } = error as { readonly cause?: unknown; readonly code?: unknown }
     if (typeof code === "string") return code
@@ -39,8 +40,8 @@ export const openFailure = (address: string, cause: unknown): TransportError<Not
     case "EACCES":
     case "EPERM":
       return failure(new PermissionDenied({ address, cause }))
-    // Besides an address of another machine, these codes can mean that the machine does not support the address family,
-    // or that a link-local address lacks its zone.
+    // These codes usually mean that the address belongs to another machine. They can also mean that this machine does
+    // not support the address family, or that a link-local address lacks its zone, such as `%eth0`.
     case "EADDRNOTAVAIL":
     case "EAFNOSUPPORT":
     case "EINVAL":
@@ -53,8 +54,8 @@ export const openFailure = (address: string, cause: unknown): TransportError<Not
 /** Returns the error for a connection to `address` that could not be opened. */
 export const connectFailure = (address: string, cause: unknown): TransportError<Refused | Unreachable> => {
   switch (codeOf(cause)) {
-    // These codes count as a refusal, because the peer's reset can arrive before the socket reports that it is
-    // connected.
+    // With these codes, the peer has accepted the connection and then reset it, which counts as a refusal. The reset
+    // can arrive before the socket reports that it is connected.
     case "ECONNRESET":
     case "ECONNABORTED":
     case "EPIPE":

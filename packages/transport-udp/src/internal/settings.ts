@@ -13,7 +13,8 @@ export type Settings = typeof Options.Type
 export const parseHost = (text: string): Option.Option<Host.Host> => {
   const bare = text.startsWith("[") && text.endsWith("]") ? text.slice(1, -1) : text
   return Option.getSuccess(Host.hostFromString(bare)).pipe(
-    // refuse link-local IPv6 addresses, because their zone has no meaning on other machines
+    // Refuse link-local IPv6 addresses, because their zone (the `%eth0` in `fe80::1%eth0`) has no meaning on other
+    // machines.
     Option.filter((host) => !NetAddress.isScopedIpv6Literal(host)),
     Option.map((host) => NetAddress.isIpAddress(host) ? NetAddress.toCanonical(host) : host)
   )

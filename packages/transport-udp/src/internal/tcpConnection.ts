@@ -1,8 +1,8 @@
 /**
  * Implements `Transport.Connection` on a TCP socket.
  *
- * Effect's `NodeSocket` is not used, because it cannot reset a connection, and because closing it waits for as long as
- * the peer does not read.
+ * Effect's `NodeSocket` is not used, because it cannot reset a connection, and because its close never finishes if the
+ * peer stops reading.
  */
 import type { Connection } from "@effect-gossip/core/transport/Transport"
 import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
@@ -179,8 +179,9 @@ export class TcpConnection implements TcpSocket {
   // ---------------------------------------------------------------------------
 
   /**
-   * Closes the connection after the written bytes. The socket stays open until the peer has closed too. Otherwise the
-   * kernel would answer further bytes of the peer with a reset, and discard the unsent ones.
+   * Closes the connection once the written bytes are sent. The socket stays open until the peer has closed too.
+   * Otherwise the kernel would answer further bytes of the peer with a reset, and would discard the bytes that it has
+   * not sent yet.
    */
   close(): void {
     this.#unread = []
@@ -196,7 +197,8 @@ export class TcpConnection implements TcpSocket {
   /** Sends a TCP reset, which also discards the unsent bytes in the kernel. */
   reset(): void {
     const socket = this.#socket
-    // libuv refuses a reset during the short time in which it shuts a socket down. Only destroy the socket then.
+    // While libuv is shutting a socket down, which takes a moment, it refuses a reset. In that case, destroy the socket
+    // without a reset.
     const isShuttingDown = socket.writableEnded && !socket.writableFinished && socket.writableLength === 0
     if (!socket.destroyed && !this.raw.destroyed && !socket.connecting && !isShuttingDown) this.raw.resetAndDestroy()
     socket.destroy()
@@ -204,7 +206,10 @@ export class TcpConnection implements TcpSocket {
     this.#fail(broken)
   }
 
-  /** Frees the socket immediately. If the kernel has all written bytes, it still sends them. */
+  /**
+   * Frees the socket immediately. If all written bytes have already reached the kernel, the kernel still sends them.
+   * Otherwise the connection is reset.
+   */
   release(): void {
     if (this.#socket.writableLength === 0) this.#socket.destroy()
     this.reset()

@@ -64,8 +64,8 @@ const freeNames = (count: number) =>
       .slice(0, count))
 
 /**
- * Finds the nodes of the started processes, by process id or by name. Neither is enough alone, because a program can
- * choose its own name, or start its node in a child process.
+ * Finds the nodes of the started processes, by process id or by name. The name is not enough, because a program can
+ * choose its own. The process id is not enough, because a program can start its node in a child process.
  */
 const sourceOf = (children: ReadonlyArray<DevLog.Child>): Source => ({
   timeout: 2000,

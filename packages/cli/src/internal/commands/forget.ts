@@ -21,8 +21,8 @@ export const forget = Command.make(
     const { answers } = yield* askAll(source)
     const statusAt = ({ document }: typeof answers[number]) =>
       document.members.find((member) => member.name === name)?.status
-    // Refuse if any node still sees the member as live. Asking one node is not enough: during a partition, each side
-    // would agree to forget the other side.
+    // Refuse if any node still sees the member as live. Asking one node is not enough: during a partition, that node
+    // sees the running members of the other side as dead, and would agree to forget them.
     const witnesses = answers.filter((answer) => isLive(statusAt(answer) ?? "Dead")).map(({ document }) =>
       document.name
     )
@@ -34,8 +34,8 @@ export const forget = Command.make(
       })
     }
     const knowing = answers.find((answer) => statusAt(answer) !== undefined)
-    // Send the request even if no status document lists the member. A document lists only the members that have
-    // departed most recently, so the node may still know the name.
+    // Send the request even if no status document lists the member. Of the departed members, a document lists only the
+    // most recent ones, so the node may still know the name.
     const { target } = knowing ?? answers[0]!
     const path = `/forget?${new URLSearchParams({ name })}`
     yield* Effect.mapError(

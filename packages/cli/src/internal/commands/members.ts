@@ -22,7 +22,10 @@ interface Member {
    * the nodes that do not list it at all.
    */
   readonly seenAs: { readonly [S in Seen]?: number }
-  /** Only a member that has answered has the following fields. `uptime` is in milliseconds. */
+  /**
+   * This field and the following ones exist only if the member itself has sent its status document. `uptime` is in
+   * milliseconds.
+   */
   readonly isReady?: boolean
   readonly uptime?: number
   readonly shards?: number

@@ -50,7 +50,7 @@ export const watch = Command.make(
     ])
     yield* Interruption.accept
     // Keep polling after a failure, because the nodes may be restarting. Print an error only if it differs from the
-    // last.
+    // previous error.
     const reportOutage = (failure: Failure) => {
       const isNew = outage !== failure.error
       outage = failure.error

@@ -30,7 +30,7 @@ const Stored = Schema.Union([
   Schema.Struct({
     status: Schema.Literal("Stored"),
     version: Schema.Int,
-    /** The bytes of the state and the timers. */
+    /** The size of the entity's state and timers, in bytes. */
     size: Schema.Int,
     nextTimerAt: Schema.NullOr(Schema.Finite),
     readAt: Schema.Finite
@@ -67,11 +67,14 @@ const showStored = (stored: Stored, screen: Screen): Array<string> => {
 
 interface Place {
   readonly entity: string
-  /** A node of the previous release does not send the type. */
+  /**
+   * The entity type, such as `Room`. It is absent if the answering node runs the previous release, which does not send
+   * it.
+   */
   readonly type?: string
   readonly group: string
   readonly shard: number
-  /** The nodes that host the shard. A moving shard can have none, or appear at two. */
+  /** The nodes that host the shard. While the shard moves, the list can be empty, or contain two nodes. */
   readonly nodes: ReadonlyArray<string>
   /** Only a durable entity has this field. */
   readonly stored?: Stored

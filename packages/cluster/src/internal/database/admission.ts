@@ -12,7 +12,10 @@ import * as Equal from "effect/Equal"
 import * as Fiber from "effect/Fiber"
 import { formerRunnerOf, RunnerInfo } from "../runner/runnerInfo.ts"
 
-/** How long a node that has met no member waits before it becomes the first runner, in milliseconds. */
+/**
+ * If no runner is registered and this node has not joined a cluster, it waits this many milliseconds before it
+ * registers as the first runner.
+ */
 const joinTimeout = 3000
 
 /** Time between two checks of the members and of the cached list of runners, in milliseconds. */
@@ -21,7 +24,7 @@ const pause = 50
 /**
  * Returns a function that waits until this node knows one of the registered runners, or until none is registered.
  *
- * @param recoveryTime how long the list must stay empty after it had unknown runners, in milliseconds
+ * @param recoveryTime if the list has had only unknown runners, it must then stay empty for this many milliseconds
  */
 export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"]["getRunners"], recoveryTime: number) {
   const membership = yield* Membership
@@ -55,8 +58,8 @@ export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"
     }
   })
 
-  // The wait runs in a background fiber, which the next call joins, because Effect Cluster interrupts a registration
-  // after 5 s.
+  // Effect Cluster interrupts a registration after 5 s, and then tries again. The wait runs in a background fiber, so
+  // that it survives this interruption. The next call joins that fiber.
   let waiting: Fiber.Fiber<void, Effect.Error<typeof runners>> | undefined
   return Effect.fnUntraced(function*(own: RunnerAddress) {
     if (waiting === undefined || waiting.pollUnsafe()?._tag === "Failure") {

@@ -2,8 +2,8 @@
  * Wraps the shard locks of another `RunnerStorage`, and checks them in the background.
  *
  * Effect Cluster uses one setting both as the interval at which it refreshes its locks, and as the timeout of all its
- * calls to the storage. The interval must be short, so that entities stop in time after a lock is lost. But as a
- * timeout, that is too short for a slow database. So this module answers a refresh without a query, by comparing the
+ * calls to the storage. The interval must be short, so that entities stop in time after a lock is lost. But such a
+ * short time is a bad timeout for a slow database. So this module answers a refresh without a query, by comparing the
  * expiry time of each lock with the clock. It also lets slow calls continue after their timeout.
  */
 import * as Clock from "effect/Clock"
@@ -28,11 +28,17 @@ interface Grant {
    * already have refused calls for the shard.
    */
   expiresAt: number
-  /** Whether `acquire` has returned the grant to Effect Cluster. It has not if that call has timed out first. */
+  /**
+   * Whether `acquire` has returned the grant to Effect Cluster. This is false if the storage has answered only after
+   * the timeout of `acquire`. The next call of `acquire` can then return the grant.
+   */
   isDelivered: boolean
 }
 
-/** A grant that arrives after the timeout of `acquire` is released if no further call takes it within this time. */
+/**
+ * A grant that arrives after the timeout of `acquire` is released if no further call of `acquire` returns it within
+ * this time.
+ */
 const deliveryTimeout = "2 seconds"
 
 const expire = (grants: Iterable<Grant>) => {
@@ -47,7 +53,10 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
 
   const grants = new Map<string, Grant>()
   const acquiring = yield* Semaphore.make(1)
-  /** The address of this runner. It stays after `unregister`, because stopping entities still need their locks. */
+  /**
+   * The address of this runner. The variable keeps its value after `unregister`, because stopping entities still need
+   * their locks.
+   */
   let own: RunnerAddress | undefined
   /** Until this time, the storage counts as available. */
   let availableUntil = Infinity
@@ -81,8 +90,9 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     times.checkInterval
   )
 
-  // Runs a call in a separate fiber, so that a timeout does not interrupt it, and checks the locks soon if it fails.
-  // After an error or an interruption, the SQL storage replaces its session, and so loses all locks.
+  // Runs a call in a separate fiber, so that a timeout does not interrupt it, and checks the locks soon if the call
+  // fails. The check is needed because after an error or an interruption, the SQL storage replaces its session, and so
+  // loses all locks.
   const detached = <A>(call: Effect.Effect<A, PersistenceError>) =>
     Effect.flatMap(Effect.forkIn(Effect.onError(call, () => checks.runSoon), scope), Fiber.join)
 
@@ -100,8 +110,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   }, (effect) => Effect.delay(acquiring.withPermit(effect), deliveryTimeout))
 
   const request = Effect.fnUntraced(function*(address: RunnerAddress, shards: ReadonlyArray<ShardId>) {
-    // Send no request while there are undelivered grants, so that `acquire` returns them now. Another request could
-    // time out too.
+    // If an earlier `acquire` has timed out and its grants have arrived since, send no request, so that this `acquire`
+    // returns those grants immediately. A new request could time out again, and leave them undelivered.
     if (grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))) return
     const expiresAt = now() + times.lockTimeout
     const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
@@ -122,7 +132,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       // pile up while the database stalls.
       yield* acquiring.withPermit(Effect.void)
       yield* detached(acquiring.withPermit(request(address, asked))).pipe(
-        // Only log the error. Effect Cluster retries soon if it gets no lock, but only after 10 s if the call fails.
+        // Log the error instead of failing. Effect Cluster retries soon if `acquire` returns no locks, but waits for
+        // 10 s if `acquire` fails.
         Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
       )
       const acquired = asked.filter(holds)

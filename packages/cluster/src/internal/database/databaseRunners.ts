@@ -3,7 +3,8 @@
  * notice changes sooner.
  *
  * All runners must have the same number of shards. Each runner stores its number in its row, as a **label** such as
- * `shard-count:300`. Different numbers are a **conflict**: see `shardCount.ts`.
+ * `shard-count:300`. Two runners with different numbers are in **conflict**, and must not host shards at the same time
+ * (see `shardCount.ts`).
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { PersistenceError } from "effect/cluster/ClusterError"
@@ -31,7 +32,10 @@ interface Options extends Times {
 
 type Rows = Effect.Success<RunnerStorage["Service"]["getRunners"]>
 
-/** Copies a runner with other groups. The row of a runner has no field for the label, so it is stored as a group. */
+/**
+ * Copies a runner with other shard groups. The row of a runner has no field for the label, so the label is stored as
+ * one more group.
+ */
 const withGroups = ({ address, weight }: Runner.Runner, groups: ReadonlyArray<string>) =>
   Runner.make({ address, weight, groups })
 
@@ -42,7 +46,7 @@ const withoutLabels = (rows: Rows): Rows =>
 
 type Query = RunnerStorage["Service"]["getRunners"]
 
-/** A query on a broken connection must not block the next queries. */
+/** The timeout for reading the list of runners, so that a query on a broken connection does not block later ones. */
 const queryTimeout = "10 seconds"
 
 /**
@@ -92,16 +96,17 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
     )
 
   /**
-   * Reloads the list of runners, and clears `hasLostLocks` if it has no conflict. The cached list is not enough,
-   * because a conflicting runner may have registered during an outage.
+   * Reloads the list of runners, and clears `hasLostLocks` if the list shows no conflict. The cached list is not
+   * enough, because a conflicting runner may have registered during an outage.
    */
   const checkForConflicts = Effect.map(list.reload, (rows) => {
     hasLostLocks = conflictsIn(rows).length > 0
   })
 
   /**
-   * Fails if there is a conflict, and unregisters this runner first. Two runners can do this at the same time, so each
-   * then pauses for a random time. After the failure, Effect Cluster registers its runner again.
+   * Fails if there is a conflict, and unregisters this runner first. Both runners of a conflict can unregister at the
+   * same time. Each then pauses for a random time, so that they do not collide again. After the failure, Effect Cluster
+   * registers its runner again.
    */
   const unregisterOnConflict = Effect.fnUntraced(function*(address: RunnerAddress, rows: Rows) {
     if (yield* count.checkCompatibility(conflictsIn(rows))) return
@@ -116,8 +121,9 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
   // the other members read the database.
   const storage = RunnerStorage.of({
     ...locks,
-    // If this runner has lost its locks and a conflict exists, omit its own row, so that Effect Cluster registers it
-    // again. A conflicting runner can start while a runner is frozen, and the runner's next heartbeat revives its row.
+    // If this runner has lost its locks and a conflict exists, omit its own row, so that Effect Cluster calls
+    // `register` again, which detects the conflict. This case occurs if a conflicting runner starts while this runner
+    // is frozen. The next heartbeat of this runner then revives its row, without a check for conflicts.
     getRunners: Effect.map(
       list.get,
       (rows) => withoutLabels(hasLostLocks && conflictsIn(rows).length > 0 ? rows.filter((row) => !isOwn(row)) : rows)

@@ -17,8 +17,8 @@ export const sessionError = (message: string) =>
   new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) })
 
 /**
- * A statement that frees the locks, and resets the idle timeout. If a connection pooler sends it to another session
- * than `backend`, it does nothing and returns no row.
+ * Returns a statement that frees the locks, and resets the idle timeout. `backend` identifies the lock session. If a
+ * connection pooler sends the statement to another session, the statement does nothing and returns no row.
  */
 const reset = (backend: string) => `SELECT pg_advisory_unlock_all()::text,
     (SELECT set_config(name, reset_val, false) FROM pg_settings WHERE name = 'idle_session_timeout')
@@ -26,7 +26,7 @@ const reset = (backend: string) => `SELECT pg_advisory_unlock_all()::text,
 
 /**
  * A statement that ends the lock session from another session. It is needed if a pooler has taken the session from this
- * runner, because other clients could keep it open, with its locks, forever.
+ * runner, because the pooler's other clients could keep the session open, with its locks, forever.
  */
 const terminate = (
   server: string,
@@ -79,8 +79,8 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   const backend = yield* readBackend
   const [server = "", pid = ""] = backend.split(" ")
 
-  // Free the locks when the scope closes. If a statement was interrupted or this one times out, the client closes the
-  // connection, which frees them too.
+  // Free the locks when the scope closes. If an earlier statement was interrupted, or the unlock statement times out,
+  // the SQL client closes the connection, which also frees the locks.
   yield* Effect.addFinalizer(() =>
     isInterrupted ? Effect.void : pooled.executeValuesUnprepared(reset(backend), []).pipe(
       Effect.tap((rows) => rows.length > 0 ? Effect.void : pooled.executeValuesUnprepared(terminate(server, pid), [])),
@@ -102,7 +102,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     pid,
     fail,
     failAsShared,
-    /** Waits for the failure. */
+    /** Waits until the session fails, and then fails with the same error. */
     failure: Deferred.await(failure),
     hasFailed: () => Deferred.isDoneUnsafe(failure),
     /** Fails if the connection no longer leads to this session. */

@@ -2,7 +2,7 @@
  * Manages the PostgreSQL session that holds this runner's advisory locks, and replaces it when it fails. A failed
  * session keeps its locks until the entities that run under them have stopped.
  *
- * Each session has its own `SqlRunnerStorage`, because the recovery that is built into that storage does not fit. It
+ * Each session has its own `SqlRunnerStorage`, so that the error recovery of that storage is never used. This recovery
  * would free the locks at the first error. After one failed attempt to connect, it would also wait for a third of
  * `shardLockExpiration`.
  */
@@ -110,7 +110,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
 
   return {
     now,
-    /** Returns the latest session, or opens the next one if that has failed. */
+    /** Returns the latest session, or opens a new one if the latest has failed. */
     usable: Effect.suspend(() => latest.hasFailed() ? opening.withPermit(replace) : Effect.succeed(latest)),
     latest: () => latest,
     /** The latest session, and the failed ones that still have their locks. */

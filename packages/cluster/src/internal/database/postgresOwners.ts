@@ -13,7 +13,10 @@ import type { LockSession } from "./lockSession.ts"
 import { namespace } from "./postgresUnlocks.ts"
 import * as SharedSessions from "./sharedSessions.ts"
 
-/** With this prefix, the rows do not count as locks for runners with `shardLockDisableAdvisory`. */
+/**
+ * The prefix of `shard_id` in these rows. Runners with `shardLockDisableAdvisory` keep their locks in the same table,
+ * and must not mistake these rows for locks.
+ */
 const prefix = "advisory:"
 
 const isRecord = `cluster_locks.shard_id LIKE '${prefix}%'`
@@ -36,8 +39,9 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
   let primary = { server: "", since: Infinity }
 
   /**
-   * Returns an SQL condition for rows from a former server. With `hasExpired`, it selects the rows whose owner must
-   * have stopped its entities by now. Without it, it selects those whose owner may still run them.
+   * Returns an SQL condition for rows from a former server. If `hasExpired` is true, the condition selects the rows
+   * whose owner must have stopped its entities by now. Otherwise, it selects the rows whose owner may still run
+   * entities.
    */
   const fromFormerServer = (hasExpired: boolean) => {
     const known = Math.max(0, Math.floor(now() - primary.since))
@@ -49,14 +53,15 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
   return {
     /**
      * Records that a server has accepted a write, and so is the primary. From then on, no former server confirms a
-     * lock, so the wait for their owners starts here.
+     * lock, so the wait for the owners of locks from former servers starts at this moment.
      */
     notePrimary: (server: string) => {
       if (server !== primary.server) primary = { server, since: now() }
     },
     /**
      * Returns a statement that records this process as the owner of the locks that a session holds. The statement
-     * returns the keys that this process may use.
+     * returns the keys of the locks that this process may use. It omits a lock whose owner from a former server may
+     * still run entities.
      */
     record: (
       session: LockSession,

@@ -25,7 +25,10 @@ import type { AdvisoryTimes } from "./times.ts"
 /** The first key of the runners' advisory locks: "gosp" in ASCII. All versions must use the same value. */
 const namespace = 0x676f7370
 
-/** Added to the JSON of a runner that has taken its lock. Rows of plain Effect runners lack it, and expire as usual. */
+/**
+ * Added to the JSON of a runner that has taken its lock. Runners without this library do not add the marker, and their
+ * rows expire when their heartbeats stop.
+ */
 const marker = `'{"hasSessionLock": true}'::jsonb`
 
 // Takes the lock on a machine id, and sets the idle timeout of the session. The lock is taken in shared mode, because a
@@ -40,8 +43,9 @@ const markRow = (machineId: MachineId) =>
   `UPDATE cluster_runners SET runner = (runner::jsonb || ${marker})::text WHERE machine_id = ${machineId}`
 
 /**
- * Deletes the rows of runners whose lock is free, but only if the condition `noFormerOwner` holds. After a failover, no
- * runner has its lock, and this condition gives the runners the time to take it again.
+ * Deletes the rows of runners whose lock is free, but only if the condition `noFormerOwner` holds. A failover frees the
+ * locks of all runners. The SQL condition is then false for a while, which gives the runners time to take their locks
+ * again.
  */
 const deleteEnded = (noFormerOwner: string) => `DELETE FROM cluster_runners
   WHERE CASE WHEN runner::jsonb @> ${marker} AND ${noFormerOwner} THEN pg_try_advisory_xact_lock(${namespace}, machine_id) END`
@@ -90,8 +94,9 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
 
   const check: typeof table.refresh = (address, shards) =>
     inSession(Effect.fnUntraced(function*(session) {
-      // Always pass `noShard`. With an empty list, Effect would use the pool, so the lock session would be idle, and
-      // would not be replaced if it ends.
+      // Always pass `noShard`, so that the list is never empty. With an empty list, Effect would run the refresh on
+      // another connection of the pool. The lock session would then stay idle, and its end would go unnoticed, so it
+      // would not be replaced.
       const held = yield* session.storage.refresh(address, [noShard, ...shards])
       // Each check must commit a write, so that a former primary cannot confirm locks. Usually the heartbeat is that
       // write. An unregistered runner has no row for its heartbeat, so it records the owner of a lock instead.
@@ -109,8 +114,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     if (![...sessions.open].some((session) => session.hasFailed() && session.shards.size > 0)) {
       return yield* check(address, shards)
     }
-    // A failed session still has shards. Report their loss without waiting for the next session, which may need the
-    // connection that the failed session keeps until these shards are released.
+    // A failed session still has shards. Report their loss without waiting for a new session. The failed session keeps
+    // its connection until these shards are released, and a new session may need that very connection.
     yield* Effect.forkIn(Effect.ignore(check(address, [])), scope)
     return []
   })
@@ -150,7 +155,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       yield* session.storage.releaseAll(address)
       claims.delete(session)
       yield* claim(session)
-      // Delete the rows of `owners` last. After a failover, they can keep this runner in the list while it has no lock.
+      // Delete the rows that record this runner as an owner of locks last. After a failover, these rows can keep other
+      // processes from removing this runner from the list while it has no lock on its machine id.
       yield* session.execute(owners.deleteOwn)
     }))
   })
@@ -162,8 +168,9 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       SELECT ${SharedSessions.server}, ${SharedSessions.backend}`
     ).valuesUnprepared)[0]!
     owners.notePrimary(String(server))
-    // This query has used the pool, so it can only have run in the lock session if a pooler shares sessions. `verify`
-    // can miss this, because an idle pooler gives all connections the same session.
+    // The query above has used another connection of the pool. If it has still run in the lock session, a pooler shares
+    // sessions. `session.verify` can miss this, because it only notices a change of the session, and an idle pooler
+    // gives all connections the same session.
     if (backend === session.backend) yield* session.failAsShared
   })
 
@@ -177,7 +184,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     refresh,
     release,
     releaseAll,
-    // Ignore a failure of the sweep, so that a client without the right to write can still read the list.
+    // First delete the rows of ended runners. Ignore a failure of that step, so that a client without the right to
+    // write can still read the list.
     getRunners: sweep.pipe(Effect.ignore, Effect.withTracerEnabled(false), Effect.andThen(table.getRunners)),
     unregister: (address) => Effect.andThen(noteUnregistered, table.unregister(address)),
     register: Effect.fnUntraced(function*(runner, isHealthy) {

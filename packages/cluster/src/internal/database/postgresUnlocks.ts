@@ -4,8 +4,8 @@
  * Effect sends two statements for each shard, one after the other. A deploy moves hundreds of shards, and their
  * entities would wait for all these round trips.
  *
- * An advisory lock has two integer keys, which this file computes as Effect does. They cannot change, because all
- * versions of Effect must use the same locks.
+ * An advisory lock has two integer keys, which this file computes as Effect does. Effect cannot change this
+ * computation, because runners with different versions of Effect must use the same locks.
  */
 import type { ShardId } from "effect/cluster/ShardId"
 import { shardGroupConfig, ShardingConfig } from "effect/cluster/ShardingConfig"
@@ -16,7 +16,7 @@ import * as RequestResolver from "effect/RequestResolver"
 /** The first key of Effect's shard locks, for the table prefix `cluster`. */
 export const namespace = -1455371005
 
-/** The range of second keys for each group of shards. */
+/** Each group of shards has this many second keys. For example, shard 17 of the first group has the key 1,000,017. */
 const keysPerGroup = 1_000_000
 
 /** A function that returns the second key of a shard's lock. */

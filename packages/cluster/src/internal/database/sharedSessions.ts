@@ -9,7 +9,9 @@ import * as Schedule from "effect/Schedule"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
 
-/** An SQL expression that identifies the server of a statement. It also changes with a restart. */
+/**
+ * An SQL expression that identifies the server that runs a statement, by its start time. A restart changes the value.
+ */
 export const server = "extract(epoch FROM pg_postmaster_start_time())::text"
 
 /** An SQL expression that identifies the session of a statement: the server, a space, and the pid. */

@@ -33,7 +33,8 @@ const minLockTimeout = 1000
 const lockTimeoutOf = (input: Duration.Input | undefined, config: ShardingConfig["Service"]) => {
   if (input === undefined) return Effect.succeed(defaultLockTimeout)
   const millis = Option.match(Duration.fromInput(input), { onNone: () => NaN, onSome: Duration.toMillis })
-  // This is the upper limit, because Effect ends the lock session if a statement takes longer.
+  // Allow at most a third of `shardLockExpiration`, because Effect ends the lock session if a statement takes longer
+  // than that.
   const max = Math.floor(lockTimes(config).expiration / 3)
   if (millis >= minLockTimeout && millis <= max) return Effect.succeed(millis)
   const problem = `got ${millis} ms, expected from ${minLockTimeout} ms to a third of shardLockExpiration (${max} ms)`
@@ -75,7 +76,7 @@ const makeMessages = Effect.gen(function*() {
   })
 })
 
-/** Effect's `SqlMessageStorage`, on the client of `SqlDatabase`, which survives a failover of PostgreSQL. */
+/** Effect's `SqlMessageStorage`, on the client of `SqlDatabase`, a client that survives a failover of PostgreSQL. */
 export const layerMessages = Layer.effect(MessageStorage.MessageStorage, makeMessages).pipe(
   Layer.provide([Snowflake.layerGenerator, Digest.layerWebCrypto])
 )

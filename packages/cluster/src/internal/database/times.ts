@@ -5,7 +5,7 @@ import { lockTimes } from "../locks/locks.ts"
 export interface Times {
   /** Time between two checks of this runner's locks in the database. */
   readonly checkInterval: number
-  /** How long a runner uses a lock after it has sent the last check that the database has confirmed. */
+  /** How long a runner keeps using a lock, counted from the moment at which it sent its last successful check. */
   readonly lockTimeout: number
   /** Time between two reads of the list of runners, if gossip reports no change. */
   readonly listInterval: number
@@ -16,7 +16,7 @@ export interface Times {
 /** Fraction of `shardLockExpiration` for which a runner uses a lock. The rest is reserved for stopping the entities. */
 const usable = 0.6
 
-/** Time for Effect Cluster to repeat a failed refresh, and for the entities to stop. */
+/** Milliseconds that are reserved for Effect Cluster to repeat a failed refresh, and for the entities to stop. */
 const stopTime = 1500
 
 /** The times for locks that last for `shardLockExpiration`. The intervals are Effect's defaults. */

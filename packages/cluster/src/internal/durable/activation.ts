@@ -59,7 +59,7 @@ export interface Outcome<S> {
   readonly receipt?: Omit<Receipt, "expires"> | undefined
 }
 
-/** The search for the receipt of one call. */
+/** The search for the receipt of one call. Run `end` when the call no longer needs the result. */
 export interface Lookup {
   /** The receipt, if there is one. Run this effect in a turn, so that no new receipt can appear meanwhile. */
   readonly value: Effect.Effect<string | undefined, PersistenceError>
@@ -74,7 +74,7 @@ interface Group {
   size: number
 }
 
-/** Ends a call so that its caller repeats it. */
+/** Ends a call with a special interruption, which makes the caller's client send the call again. */
 export const repeat: Effect.Effect<never> = Effect.failCause(Cause.interrupt(repeatMark))
 
 /** The approximate number of bytes that a waiting call occupies in memory. */
@@ -127,7 +127,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     for (const { isStored } of ended) Deferred.doneUnsafe(isStored, result)
   }
 
-  /** Gives up the claim. The calls at the gate end with `result`. */
+  /** Gives up the claim. The calls that still wait for their changes to be stored end with `result`. */
   const lose = (result: Effect.Effect<never, PersistenceError> = repeat) => {
     const open = groups.splice(0)
     Deferred.doneUnsafe(lost, repeat)
@@ -148,7 +148,8 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       value: current.text,
       calls: calls.encode(),
       isEmpty: Row.isEmpty(current),
-      // Round the time up, so that it rarely changes. The database then rarely has to update its index.
+      // Round the expiry time up to a multiple of `callRetention`, so that it rarely changes. The database then rarely
+      // has to update its index.
       expires: Math.ceil(Math.ceil(expires / callRetention) * callRetention),
       shard,
       wake: Row.earliest(current.timers),

@@ -25,8 +25,8 @@ export const fail = (reason: Reason): Effect.Effect<never, ClusterError.Persiste
   Effect.fail(new ClusterError.PersistenceError({ cause: reason }))
 
 /**
- * Returns the reason of the `PersistenceError` in a cause, if there is one. Defects are ignored, because a handler can
- * die with the error of another entity.
+ * Returns the reason of the `PersistenceError` in a cause, if there is one. Defects are ignored, because such a defect
+ * can be the `PersistenceError` of another entity that the handler has called.
  */
 export const reasonIn = (cause: Cause.Cause<unknown>): Reason | undefined =>
   reasonOf(Option.getOrUndefined(Cause.findErrorOption(cause)))

@@ -12,7 +12,7 @@
  *   jobs succeed if the store is only slow.
  *
  * After a failure, `retries` and `blocked` start again with batches of one job. Each success doubles the size of their
- * batches, unless the lane is searching for locked rows.
+ * batches, unless the lane has met a locked row and has not been empty since.
  */
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -45,7 +45,10 @@ export interface Batches<I, O> {
 
 interface Options<I, O> {
   readonly maxJobs: number
-  /** The keys of the rows that seem to be locked. Operations that need the same locks share this set. */
+  /**
+   * The keys of the rows that seem to be locked. Claims and writes lock the same rows, so their batchers share this
+   * set.
+   */
   readonly blockedKeys?: Set<string>
   /** Returns the length of the texts in an input. */
   readonly sizeOf?: (input: I) => number
@@ -53,7 +56,7 @@ interface Options<I, O> {
   readonly run: (inputs: ReadonlyArray<I>) => Effect.Effect<(input: I) => O, EntityStoreError>
 }
 
-/** A batch takes no further job after this many characters. */
+/** A batch takes no further job once its inputs have this many characters. */
 const maxSize = 4_000_000
 
 const maxBlockedKeys = 10_000
@@ -82,7 +85,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     failures: 0,
     /**
      * The maximum number of jobs in the next batch. It is halved each time the store rejects a batch as invalid, until
-     * the job with the invalid data is alone.
+     * the job with the invalid data is alone in its batch.
      */
     batchLength,
     /**
@@ -172,7 +175,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     const startedAt = monotonicNow(clock)
     const wasWorking = isWorking()
     // Limit the attempt by the latest deadline of all jobs, and not by the earliest. Under load, some job is always
-    // near its deadline. If that ended the attempt, no attempt would succeed after an outage.
+    // near its deadline. If the earliest deadline ended the attempt, no attempt would succeed after an outage.
     const limit = Math.min(timeoutOf(lane), Math.max(lastDeadline - startedAt, checkInterval))
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {

@@ -3,7 +3,7 @@
  * call. A durable entity uses them to recognize a call that it has already run.
  *
  * A client cannot know whether an entity is durable, so the calls to other entities get an id too. Effect's request id
- * is not enough, because `repeats.ts` makes a new request for each repeat.
+ * is not enough, because a client that repeats a call makes a new request, with a new request id (see `repeats.ts`).
  */
 import type * as Headers from "effect/http/Headers"
 import { escape } from "./names.ts"
@@ -49,7 +49,8 @@ export const userKey = (key: string) => `key:${escape(key)}`
 
 /**
  * Returns the idempotency key of a call, which is also the id of its stored reply (the receipt). Effect's test clients
- * send no header. Their handlers inherit the caller's context, so the key then comes from `origin`.
+ * send no header. But under these clients a handler inherits the caller's context, so the key is read from `origin`,
+ * the part of that context in which `withKey` stores it.
  */
 export const readKey = (headers: Headers.Headers, origin: Origin): string | undefined =>
   headers[keyHeader] ?? (origin.key === undefined ? undefined : userKey(origin.key))

@@ -84,7 +84,7 @@ const inTurn = <S, T, E>(
 const awaitCommitted = <S, T, E>(activation: Activation<S, T, E>) => inTurn(activation, Effect.sync(activation.gate))
 
 /**
- * Fails a call that may have killed its runners. The entity is not loaded for this, because loading it may be what
+ * Fails a call that may have killed its runners. This function does not load the entity, because the load may be what
  * kills a runner.
  */
 export const refuseFatal = (entity: string, tag: string): Result =>
@@ -93,7 +93,7 @@ export const refuseFatal = (entity: string, tag: string): Result =>
     fail(new Errors.CallExpired({ entity, kind: "Fatal" }))
   )
 
-/** Runs a handler that uses `Rpc.fork`. It takes no turn, and so cannot change the state. */
+/** Runs a handler that uses `Rpc.fork`. Such a handler takes no turn, and so cannot change the state. */
 export const runForked = <S, T, E>(activation: Activation<S, T, E>, handler: Result): Result =>
   Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(awaitCommitted(activation), exit))
 
@@ -109,7 +109,8 @@ export const runStream = <S, T, E>(
     Stream.interruptWhen(activation.awaitLoss)
   )
   // Refuse a stream that a call handler opens to its own entity, because it would wait forever for the turn. The stream
-  // inherits `CurrentOrigin` from a caller in this process, and so can recognize this case.
+  // recognizes this case by `CurrentOrigin`, which names the running handler, and which the stream inherits from a
+  // caller in this process.
   return Stream.onStart(
     gated,
     CurrentOrigin.use(({ run }) => run?.occupies === activation.key ? selfCall(activation.key) : Effect.void)
@@ -145,8 +146,8 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
     }
     if (!draft.isChanged) return { value, change: undefined }
     if (host.uncommitted >= definition.maxUncommitted && store.writes.isSlowOrFailing()) {
-      // `Overloaded` promises that the call has changed nothing. For a repeat, report an unknown result instead,
-      // because an earlier attempt can still arrive.
+      // `Overloaded` promises that the call has changed nothing. For a repeat, report `StoreUnavailable` (an unknown
+      // result) instead, because an earlier attempt of the call can still arrive and change the state.
       return yield* fail(isRepeat ? new Errors.StoreUnavailable({ entity }) : new Errors.Overloaded({ entity }))
     }
     const change: Change<S> | Errors.TooLarge = draft.finish(definition, entity, store.newId)
@@ -181,8 +182,9 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
         yield* Effect.logError(`a call to ${entity} has died`, exit.cause)
       }
       if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit
-      // Do not record a call that has changed nothing, unless it is a repeat or has an idempotency key. Only then can
-      // another attempt exist, which could otherwise succeed later.
+      // Do not record a call that has changed nothing, unless it is a repeat or has an idempotency key. In these two
+      // cases, another attempt of the same call can arrive later. Without a record, that attempt would run the handler
+      // again, and could change the state although the caller already has this result.
       if (change === undefined && !isRepeat && key === undefined) return yield* exit
 
       const reply = isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null

@@ -10,7 +10,7 @@ import { StoreUnavailable } from "./errors.ts"
 /** The option `timeout` of each entity that this process has declared as durable, in milliseconds. */
 export const timeouts = new WeakMap<object, number | undefined>()
 
-/** In milliseconds. */
+/** Time between two checks whether a call past its timeout still has a runner, in milliseconds. */
 const checkInterval = 250
 
 /**

@@ -89,8 +89,8 @@ export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired"
   /**
    * - `Forgotten`: the repeat is older than `callRetention`, or the entity has not kept the reply.
    * - `Busy`: the repeat has waited for its turn for longer than `timeout`.
-   * - `Fatal`: two runners have died with the call, so it may be the cause. A long stall counts as a death, and so does a
-   *   runner that the caller can no longer reach. An outage of the store does not count.
+   * - `Fatal`: two runners have died while they had the call, so the call may be what kills them. A long stall counts
+   *   as a death, and so does a runner that the caller can no longer reach. An outage of the store does not count.
    */
   kind: Schema.Literals(["Forgotten", "Busy", "Fatal"])
 }) {

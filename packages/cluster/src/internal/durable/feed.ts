@@ -16,8 +16,8 @@
  * ```
  *
  * A follower holds only its cursor, so a slow one delays nobody. If the cache lacks its next event, it reads the
- * history. So the stream may skip events or start again at any time. A follower of the state requests a snapshot after
- * each page.
+ * history. So the feed's `Watch` stream may skip events or restart at any time, and the followers still miss nothing. A
+ * follower of the state requests a snapshot after each page.
  *
  * The cache and the history keep the events before a deletion, so that connected followers can finish reading them. A
  * new follower must not see these events, so it always asks the entity where it may start. The feed cannot decide that
@@ -46,7 +46,7 @@ import { CheckCursor, type Internal, type Page, Read, Snapshot, Watch } from "./
 
 type FollowError = PersistenceError | EntityNotAssignedToRunner
 
-/** The cache keeps this many events, and this many characters. One page always fits. */
+/** The limits of the cache, in events and in characters. The newest page is cached even if it exceeds them. */
 const maxCached = 1024
 const maxCachedLength = 2_000_000
 
@@ -93,13 +93,16 @@ const makeFeed = <S, T, E>(
   let cachedLength = 0
   let head: string | undefined
   let failure: Cause.Cause<FollowError> | undefined
-  /** Opens at the next page of the stream. */
+  /** A latch that opens when the `Watch` stream delivers its next page. */
   let changed = Latch.makeUnsafe()
   /**
    * A counter that rises with each page, and with each new follower of the state. Each rise makes `newest` outdated.
    */
   let round = 0
-  /** The last state that was loaded. It contains all changes that were stored when `round` had the given value. */
+  /**
+   * The last state that was loaded. Its field `round` is the value of that counter at the start of the load. The state
+   * contains all changes that were stored by then.
+   */
   let newest: { readonly round: number; readonly text: string; readonly state: S } | undefined
 
   const notify = Effect.suspend(() => {
@@ -121,8 +124,8 @@ const makeFeed = <S, T, E>(
   }
 
   const remember = Effect.fnUntraced(function*({ after, events }: Page) {
-    // Drop the cache entry for the cursor "0". The store may have replaced the entity's row with a new one, and the
-    // first event of every row follows this same cursor.
+    // The cursor "0" stands for the start of the history. Drop its cache entry, because the store may have replaced the
+    // entity's row with a new one, whose history also starts at "0".
     if (events.length === 0) forget("0")
     const updates = yield* Effect.forEach(events, (event) => Effect.exit(decodeEvent(event)))
     for (const oldest of cache.keys()) {
@@ -182,7 +185,10 @@ const makeFeed = <S, T, E>(
     return { cursor, state, text }
   })
 
-  /** Waits for the updates after a cursor. The empty cursor stands for the start. */
+  /**
+   * Waits for the updates after a cursor. An empty cursor means that the follower has no position yet, and `from` then
+   * decides where it starts.
+   */
   const next = Effect.fnUntraced(function*(start: string, from: FollowOptions["from"]) {
     if (start === "" && from !== "history") {
       const { cursor, state } = yield* snapshot
@@ -195,7 +201,8 @@ const makeFeed = <S, T, E>(
       if (failure !== undefined) return yield* Effect.failCause(failure)
       const nextPage = changed.await
       if (cursor !== head) {
-        // Most followers miss the same events. So they read one at a time, and each checks the cache again first.
+        // Most followers miss the same events. So they read one at a time, and each checks the cache again before its
+        // read, because the previous reader may have filled it.
         const page = yield* reading.withPermit(
           Effect.suspend(() => cache.has(cursor) || cursor === head ? Effect.undefined : read(cursor))
         )

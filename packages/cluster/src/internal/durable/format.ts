@@ -15,7 +15,10 @@ export interface Format<A> {
   readonly toJson: (value: A) => unknown
   /** Converts JSON from the newest version to the one that this code stores. */
   readonly toStored: (json: unknown) => Versioned
-  /** Also returns the JSON in the newest version, which still has the unknown fields. */
+  /**
+   * Migrates stored data to the newest version, and decodes it. The result also has the migrated JSON, which still
+   * contains the fields that the schema does not know.
+   */
   readonly read: (entity: string, stored: Versioned) => Effect.Effect<{ value: A; json: unknown }, PersistenceError>
 }
 

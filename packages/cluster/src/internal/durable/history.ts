@@ -14,7 +14,7 @@ import type { History } from "./row.ts"
 
 const maxEvents = 256
 
-/** A page takes no further event after this many characters. */
+/** A page (one batch of events for a follower) takes no further event once it has this many characters. */
 const maxLength = 128 * 1024
 
 /** Returns the cursor of a position. The cursor "0" needs no epoch, because it stands for no event. */
@@ -45,7 +45,8 @@ export const snapshot = <S, T, E>(activation: Activation<S, T, E>) => {
 }
 
 /**
- * Whether a new follower may start after a cursor. It may get the last deletion, but no event before that deletion.
+ * Whether a new follower may start after a cursor. A deletion of the entity counts as an event. The follower may get
+ * the last deletion, but no event before it.
  *
  * For example, if an entity has two events and then its deletion, the positions 2 and 3 pass, but 0 and 1 do not.
  */

@@ -68,8 +68,8 @@ class Shared extends Context.Service<Shared, {
 }>()("@effect-gossip/cluster/internal/durable/host/Shared") {}
 
 /**
- * One layer of `Shared` for each store. Effect builds a layer only once, whatever it is provided with. With a single
- * layer, all entity types would therefore get the first store.
+ * One layer of `Shared` for each store. Effect builds a layer only once, and reuses the result even where the layer
+ * gets other dependencies. With a single layer, all entity types would therefore share the store of the first type.
  */
 const sharedLayers = new WeakMap<EntityStore["Service"], Layer.Layer<Shared, never, Sharding>>()
 
@@ -99,8 +99,9 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   const shard = { id: shardId.toString(), isHeld: () => holds(shardId) }
   const stored = storedShard(yield* CurrentNode, shardId)
   const activation = yield* Activation.make(host, key, stored, () => timers?.schedule())
-  // Give up if this runner has lost the shard's lock, so that the call is repeated. This runner's claim can be newer
-  // than that of the real owner, which would not see this runner's writes, and would serve an outdated state.
+  // Give up if this runner has lost the shard's lock, so that the call is repeated. The claim above may have taken the
+  // row from the runner that now has the shard. If this runner went on to write, that runner would not see the writes,
+  // and would serve an outdated state.
   if (!shard.isHeld()) return yield* Activation.repeat
 
   const editors: States.Editors<S> = new Map()
@@ -144,8 +145,8 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   /** Loads an entity if necessary, and runs its due timers. This keeps the entity in memory only while they run. */
   const wake = (key: string, shardId: ShardId.ShardId, context: Context.Context<never>) => {
     const address = EntityAddress.make({ entityType: entity.type, entityId: EntityId.make(idOf(key)), shardId })
-    // Limit the time of the load. Each poll of the store sends another wake-up, so one load that hangs would use up all
-    // the concurrent wake-ups that its type may have.
+    // Limit the time of the load. While the timer is due, each poll of the store starts another wake-up, which waits
+    // for the same load. A load that hangs would therefore use up the limit of concurrent wake-ups for its type.
     const limit = Effect.timeoutOrElse({
       duration: definition.timeout + definition.timerTimeout,
       orElse: () => Effect.die(new Error("the build of the handlers has taken longer than timerTimeout"))
@@ -183,8 +184,8 @@ const register = Effect.fnUntraced(function*<S, T, E>(
         const result = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
         const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
-        // End the handler when the claim is lost. The loss closes the scope of the handlers, so they could otherwise
-        // wait forever.
+        // End the handler when the claim is lost. The loss closes the scope in which the handlers were built. A handler
+        // that waits for a resource of that scope could otherwise wait forever.
         const handler = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
         const { headers, payload } = request
         const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })

@@ -4,7 +4,8 @@
  *
  * This would lose an update if an operation writes a value from an earlier read. For example, the timer reads `old = 1`
  * and waits, a call sets the state to 5, and the timer then runs `update(() => old + 1)`. To detect this, the journal
- * compares the result of each operation with its result on the state that the timer has read.
+ * applies each operation both to the current state (5) and to the state that the timer has read (1). Here both results
+ * are 2, so the call's change would be lost.
  */
 import * as Result from "effect/Result"
 import { Draft } from "./draft.ts"

@@ -15,8 +15,8 @@ import { escapeType, idOf, keyOf } from "./names.ts"
 import * as Row from "./row.ts"
 
 /**
- * The store of each entity type that a process hosts. It is recorded here, because the default store is in no context
- * in which `list` could find it.
+ * The store of each entity type that a process hosts. It is recorded here, because the default store is provided only
+ * to the entity's own layer, so `list` cannot find it in its context.
  */
 const hosted = new WeakMap<Sharding["Service"], Map<string, EntityStore["Service"]>>()
 

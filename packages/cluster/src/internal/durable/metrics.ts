@@ -40,7 +40,8 @@ export const commitTime = Metric.histogram("gossip_entity_commit_millis", {
  * Number of entities in the shards of this runner whose next timer is over 5 s late. A timer that has started in time
  * does not count, however long it runs. A timer that has failed counts from the end of its pause.
  *
- * The runner asks the store every 5 s, and counts up to 1,000 entities. While the store is away, the value stays.
+ * The runner asks the store every 5 s, and counts up to 1,000 entities. While the store is unavailable, the gauge keeps
+ * its last value.
  *
  * @category metrics
  * @since 0.1.0

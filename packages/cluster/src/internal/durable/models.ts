@@ -58,8 +58,9 @@ export interface Limits {
   readonly maxEvents?: number | undefined
   /**
    * Maximum size of the state with its timers, and of one event, in bytes of JSON. Each commit writes the whole state.
-   * A call that exceeds the limit fails with `TooLarge`. The row also keeps this much of the newest replies, and a repeat
-   * without its reply fails with `CallExpired`. Default: 1 MiB.
+   * A call that exceeds the limit fails with `TooLarge`. The same limit applies to the recent replies that the entity
+   * keeps for repeated calls. If a repeat arrives after its reply was dropped, it fails with `CallExpired`. Default: 1
+   * MiB.
    */
   readonly maxSize?: number | undefined
   /**
@@ -75,14 +76,14 @@ export interface Limits {
    * handlers of its entity, it fails with `EntityBusy`. Default: 30 s.
    *
    * An outage of the database can also leave the entity without a runner. After this time, such a call fails with
-   * `StoreUnavailable` too, if the caller's process has this declaration.
+   * `StoreUnavailable` too, if the caller's process has also declared the entity with `DurableEntity.make`.
    */
   readonly timeout?: Duration.Input | undefined
   /** How long the handler of a timer may run. It is then interrupted, and counts as failed. Default: 5 minutes. */
   readonly timerTimeout?: Duration.Input | undefined
   /**
-   * Bytes of changes that may wait while the store is away or over 2 s behind, for this type in one process. Each call
-   * counts as at least 1 KiB. Further changes fail at once with `Overloaded`. Default: 16 MiB.
+   * Bytes of changes that may wait while the store is unavailable or over 2 s behind, for this type in one process.
+   * Each call counts as at least 1 KiB. Further changes fail at once with `Overloaded`. Default: 16 MiB.
    */
   readonly maxUncommitted?: number | undefined
 }
@@ -136,7 +137,8 @@ export interface LayerOptions {
 /**
  * The time of a timer, by the runner's clock, and optionally its name. A timer replaces another with the same name.
  *
- * `after` is added to the clock at once, so a timer keeps the error of a wrong clock. A timer without a time needs no clock.
+ * `after` is converted to an absolute time when the timer is set. If the clock is wrong at that moment, the timer's
+ * time stays wrong by the same amount. A timer without a time needs no clock.
  *
  * @category options
  * @since 0.1.0
@@ -209,10 +211,12 @@ export interface State<S, T = never, E = never> {
  * **Calls to durable entities get such a key automatically**, from `id`, the entity, the RPC, and their order:
  *
  * - Each call takes effect once. Later attempts get its first reply or error, so a refund after a refusal is safe. To
- *   ask again, set a new timer. Only if the timer fails with the very error of its last call, that call runs again.
- * - An error of the cluster, such as `StoreUnavailable`, is no refusal. In a timer it is a defect, so the timer runs again.
- * - The first payload counts. So keep an amount in the payload of the timer, and do not read it from the state. If the
- *   order of calls to one RPC of one entity can vary, use `withKey`.
+ *   ask again, set a new timer. There is one exception: if the timer fails with the same error object that its last
+ *   call has returned, that call runs again.
+ * - An error of the cluster, such as `StoreUnavailable`, is not an answer of the called entity. In a timer it becomes a
+ *   defect, so the timer runs again.
+ * - If a later attempt sends another payload, that payload is ignored. So keep an amount in the payload of the timer,
+ *   and do not read it from the state. If the order of calls to one RPC of one entity can vary, use `withKey`.
  * - The keys last for `keyRetention`, and at least a week, after each attempt.
  *
  * A timer that fails runs again after 1 s. The pause doubles up to 10 minutes. After three failures, the node reports
@@ -220,9 +224,10 @@ export interface State<S, T = never, E = never> {
  * move of the entity waits 2 s for running timers. Slower ones are interrupted, and run again at the next runner.
  *
  * **A timer can kill or block its process.** So from the second crash on, an unfinished attempt counts as failed, and
- * the pause grows fourfold. An orderly move does not count. To protect other timers of the same crash, a process then
- * runs 16 such timers of a type at once, and after a further crash only one. Each holds up the next for at most `timeout`.
- * A timer that was due before its runner got the shard needs one more commit for this.
+ * the pause grows fourfold. An orderly move does not count. A crash also interrupts harmless timers. To protect them, a
+ * process runs at most 16 timers of a type at once if they have one counted crash, and only one at a time if they have
+ * more. Each timer delays the next for at most `timeout`. To count crashes, a runner makes one more commit for each
+ * timer that was due before the runner got the shard.
  *
  * @category models
  * @since 0.1.0
@@ -250,8 +255,9 @@ export interface Timer<T> {
  *
  * **Gotchas**
  *
- * Before its first event, an entity has the cursor `"0"`. So has a deleted entity, once the store has removed its row. A
- * follower that returns with `"0"` after such a removal gets all new events, but no `Gap` for the deleted ones.
+ * Before its first event, an entity has the cursor `"0"`. A deleted entity has this cursor too, once the store has
+ * removed its row. A follower that returns with `"0"` after such a removal gets all new events, but no `Gap` for the
+ * deleted ones.
  *
  * @category models
  * @since 0.1.0

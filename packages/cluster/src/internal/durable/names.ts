@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import * as Option from "effect/Option"
 
-/** The limit of `EntityStore` for keys and ids, in bytes. */
+/** The maximum size of a key or an id in an `EntityStore`, in bytes. */
 export const maxIdSize = 1024
 
 const encoder = new TextEncoder()

@@ -8,7 +8,10 @@ import type { TimerCalls } from "./timerCalls.ts"
 
 /** One run of a handler. Runs are compared by the identity of this object. */
 export interface Run {
-  /** The key of the entity, while this run is a call that has exclusive access to it. Otherwise `undefined`. */
+  /**
+   * The key of the entity that this run blocks. It is set while the handler of a call runs, and is `undefined` for a
+   * timer.
+   */
   occupies: string | undefined
 }
 

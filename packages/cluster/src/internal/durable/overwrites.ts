@@ -45,8 +45,8 @@ const byKey = (list: List) => {
 
 /**
  * Checks lists whose elements have keys. The operation may drop some of the elements that other handlers have added, as
- * it does if it limits the length of the list. Dropping all of them without any effect on the result counts as an
- * overwrite.
+ * it does if it limits the length of the list. It counts as an overwrite if the operation drops all added elements, and
+ * its result has no key that `intended` lacks. For example, the timer has read `[a]`, finds `[a, b]`, and writes `[a]`.
  */
 const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
   const [read, intended, found, written] = maps
@@ -96,10 +96,11 @@ const countElements = (list: List): ReadonlyMap<string, number> => {
 
 /**
  * Whether the operation brings back an element that another handler has removed. For example, the timer has read
- * `["ann", "bob"]`, finds `["ann", "dee"]`, and merges both lists.
+ * `["ann", "bob"]`, finds `["ann", "dee"]`, and merges both lists, which brings back `"bob"`.
  *
  * An element does not count if the operation also adds it to the list that the timer has read, because then the timer
- * means to add it. A list that does not grow does not count either: a counter may reach an old value by chance.
+ * means to add it. A list that does not grow does not count either: in a list of counters, an element may reach an old
+ * value by chance.
  */
 const restoresElement = (lists: Versions<List>): boolean => {
   const [, , foundList, writtenList] = lists

@@ -66,7 +66,7 @@ export const layerNode = Layer.effect(
   })
 )
 
-/** Whether this is the `Sharding` of `Entity.makeTestClient` or `EntityTest`, which has no shards. */
+/** Whether this is the `Sharding` of `Entity.makeTestClient` or `EntityTest`, neither of which has shards. */
 export const isTestClient = (sharding: Sharding["Service"]): boolean => !Object.hasOwn(sharding, "hasShardId")
 
 /**

@@ -10,7 +10,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 
-/** The stored value of the event that marks a deletion. Every other event is the JSON of a `Versioned`. */
+/** The stored value of the event that marks a deletion. Every other event is JSON of the form `{ version, data }`. */
 export const deletion = "null"
 
 export const Page = Schema.Struct({
@@ -22,10 +22,13 @@ export const Page = Schema.Struct({
 })
 export type Page = typeof Page.Type
 
-/** Runs the due timers of the entity with this key. It goes to a separate type of entity: see `placement.ts`. */
+/**
+ * Runs the due timers of the entity with this key. The call goes to a helper entity in the same shard, so that it takes
+ * no room in the mailbox of the durable entity (see `placement.ts`).
+ */
 export const Wake = Rpc.make("effect-gossip/Wake", { payload: { key: Schema.String } })
 
-/** Returns the stored state as a `Versioned`, or `null` for the initial state. */
+/** Returns the stored state as JSON text: `{ version, data }`, or `null` for the initial state. */
 export const Snapshot = Rpc.make("effect-gossip/Snapshot", {
   success: Schema.Struct({ cursor: Schema.String, state: Schema.String })
 })
@@ -37,9 +40,10 @@ export const CheckCursor = Rpc.make("effect-gossip/CheckCursor", {
 })
 
 /**
- * Returns the events after a cursor, or the oldest ones. The reply is `null` if the cursor is outside of the history.
+ * Returns the events after a cursor, or the oldest events if `after` is `null`. The reply is `null` if the cursor is
+ * outside of the history.
  *
- * A cursor also finds the events before a deletion, because connected followers still need them. So a cursor from the
+ * This RPC also returns the events before a deletion, because connected followers still need them. So a cursor from the
  * application must pass `CheckCursor` first.
  */
 export const Read = Rpc.make("effect-gossip/Read", {

@@ -14,7 +14,7 @@ import { isTimerKey } from "./timerCalls.ts"
 
 const Value = Schema.Struct({
   reply: Schema.String,
-  /** The fingerprints of the RPC and its payload: see `requests.ts`. */
+  /** Hashes of the RPC and its payload, which reveal if a key is reused for another request (see `requests.ts`). */
   request: Schema.String
 })
 const decode = Schema.decodeSync(Schema.fromJsonString(Value))
@@ -24,7 +24,10 @@ export const make = (id: string, request: string, reply: string) => ({
   value: JSON.stringify({ reply, request } satisfies typeof Value.Type)
 })
 
-/** Starts the search for a receipt. Call this function before the call waits for other handlers of its entity. */
+/**
+ * Starts the search for a receipt. Call this function before the call waits for other handlers of its entity, so that
+ * the searches of all waiting calls can share one query.
+ */
 export const lookUp = <S, T, E>({ findReceipt, key: entity }: Activation<S, T, E>, id: string): Lookup =>
   exceeds(id, maxIdSize)
     ? { value: fail(new TooLarge({ entity, part: "id", size: sizeOf(id), limit: maxIdSize })), end: Effect.void }

@@ -60,8 +60,8 @@ export const describe = (rpc: Rpc.Any): string => {
 
 /**
  * Returns a function that computes the text by which a request is recognized later. That function takes the payload as
- * JSON, and the caller's result of `describe`. The text has three fingerprints: of the whole payload, of its required
- * fields, and of both schemas.
+ * JSON, and the fingerprint of the caller's schema (from `describe`). The text has three fingerprints: of the whole
+ * payload, of its required fields, and of the schemas of the caller and the runner together.
  */
 export const make = (rpc: Rpc.Any) => {
   const ast = SchemaAST.toEncoded(payloadOf(rpc).ast)

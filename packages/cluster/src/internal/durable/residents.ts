@@ -21,7 +21,7 @@ interface Resident {
 
 interface Slot<A> {
   holders: number
-  /** The open calls, streams and wake-ups. */
+  /** The number of open calls, streams and wake-ups that use the entity. */
   users: number
   /** The fiber that loads the entity, and keeps its scope open until the claim is lost. */
   fiber?: Fiber.Fiber<unknown, unknown>

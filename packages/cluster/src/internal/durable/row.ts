@@ -23,9 +23,15 @@ const StoredTimer = Schema.Struct({
   failures: Schema.Int,
   /** How many of the latest attempts in a row have started but never finished, for example because of a crash. */
   crashes: Schema.optional(Schema.Int),
-  /** Set before an attempt starts, so that the next owner can see that it has not finished. See `crashes.ts`. */
+  /**
+   * Set before an attempt starts, so that the next owner of the entity can recognize an attempt that has not finished.
+   * Only timers that may have crashed a process get this flag (see `crashes.ts`).
+   */
   isStarted: Schema.optional(Schema.Literal(true)),
-  /** How often each call of the timer has got a new idempotency key: see `timerCalls.ts`. */
+  /**
+   * For each call that the timer makes to an entity, the number of times that the call has got a new idempotency key. A
+   * new key makes the call run again in the next attempt (see `timerCalls.ts`).
+   */
   retries: Schema.optional(Schema.Record(Schema.String, Schema.Int)),
   /** Set on the outbox timers that remain after a deletion. With only such timers, the entity counts as deleted. */
   isAfterDeletion: Schema.optional(Schema.Boolean),
@@ -48,7 +54,7 @@ const History = Schema.Struct({
 })
 export type History = typeof History.Type
 
-/** The column `value`. */
+/** The content of the column `value` in the entity's row of the store. */
 export const Value = Schema.Struct({
   /** `null` stands for the initial state. */
   state: Schema.NullOr(Versioned),
@@ -86,7 +92,7 @@ export const isDeleted = ({ history, state, timers }: Omit<Row<unknown>, "text">
 
 export const isEmpty = (row: Omit<Row<unknown>, "text">): boolean => row.timers.length === 0 && isDeleted(row)
 
-/** The time at which an outbox timer is due. It is before the time of each other timer. */
+/** The time at which an outbox timer is due. It is -1, so that such a timer comes before all other timers. */
 export const atOnce = -1
 
 export const dueAt = ({ at, isOutbox }: StoredTimer): number => isOutbox ? atOnce : at

@@ -16,7 +16,9 @@ import type { StoredTimer } from "./row.ts"
 /** The access of one running handler to its draft. */
 export interface Editor<S> {
   readonly get: Effect.Effect<S>
-  /** Applies an operation. A timer can apply it again later, so it must have no other effect. */
+  /**
+   * Applies an operation. In a timer, the operation can run again on a newer state, so it must have no side effects.
+   */
   readonly edit: <A>(operation: (draft: Draft<S>) => A) => Effect.Effect<A>
 }
 

@@ -57,8 +57,8 @@ export class TimerCalls {
 
   /**
    * Returns the timer's field `retries` after the attempt has failed with `cause`. If the timer has failed with the
-   * very error that its last call has returned, the count of that call rises. The call then gets a new key in the next
-   * attempt, and so runs again.
+   * same error object that its last call has returned, the count of that call rises. The call then gets a new key in
+   * the next attempt, and so runs again.
    */
   retriesAfter(cause: Cause.Cause<unknown>): StoredTimer["retries"] {
     const retries = { ...this.#timer.retries }

@@ -5,7 +5,8 @@
  * state, and gives it up as soon as its fiber waits, so that a slow timer does not block the entity. `journal.ts` keeps
  * the timer's changes until they are committed together at the end.
  *
- * A timer that may have crashed a process stores a **mark** (the flag `isStarted`) before it runs: see `crashes.ts`.
+ * A timer that may have crashed a process stores a **mark** (the flag `isStarted`) before it runs. If the next owner of
+ * the entity finds the mark, the attempt counts as a crash (see `crashes.ts`).
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -60,7 +61,10 @@ const makeAttempt = <S, T, E>(
     journal.apply(activation.current(), (draft) => draft.removeTimer((other) => other === timer))
     let held: Ticket | undefined
 
-    /** Runs `use` in the turn. If the timer has to take the turn first, `before` runs between taking it and `use`. */
+    /**
+     * Runs `use` with exclusive access to the entity. If the timer does not have the turn yet, it takes the turn, runs
+     * the effect `before`, and then runs `use`.
+     */
     const inTurn = <A, X>(before: Effect.Effect<void>, use: () => Effect.Effect<A, X>) =>
       Effect.suspend(() =>
         held !== undefined ? use() : Effect.acquireUseRelease(
@@ -81,8 +85,8 @@ const makeAttempt = <S, T, E>(
         )
       )
 
-    // Wait until all changes are stored before the timer sees the state, because it can pass the state to other
-    // systems.
+    // Wait until all changes are stored before the timer sees the state, because the timer can pass the state to other
+    // systems, which must not learn of a change that may still be lost.
     const awaitStored = Effect.catch(gate, () => Effect.interrupt)
     const withRow = <A>(use: (row: Row.Row<S>) => A) =>
       inTurn(awaitStored, () => Effect.sync(() => use(activation.current())))
@@ -117,7 +121,7 @@ export const make = <S, T, E>(
 ) => {
   const { host: { clock, definition, monitor }, key, turns } = activation
   const running = new Set<Row.StoredTimer>()
-  /** The stored forms of the running timers that have a mark. */
+  /** The copies with `isStarted` that have replaced running timers in the row. */
   const marks = new Set<Row.StoredTimer>()
   const suspects = new WeakSet(wakeups.crashes?.suspectsOf(shard.id, activation.stored().timers))
   const gate = Effect.suspend(activation.gate)
@@ -132,7 +136,8 @@ export const make = <S, T, E>(
 
   /**
    * Returns how many milliseconds this runner's clock is ahead of the store's clock, or 0. The pause after a failure is
-   * measured on whichever clock is behind, so it does not grow if one clock was ahead at its start.
+   * measured on whichever of the two clocks is behind. Otherwise, a clock that is an hour ahead and is then corrected
+   * would extend the pause by an hour.
    */
   const clockSkew = () => Math.max(0, Math.floor(clock.currentTimeMillisUnsafe() - activation.latestNow()))
   const dueAt = (timer: Row.StoredTimer) => Row.dueAt(timer) + (timer.failures > 0 ? clockSkew() : 0)

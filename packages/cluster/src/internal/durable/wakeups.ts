@@ -2,8 +2,8 @@
  * Wakes durable entities when their timers are due. A **wake-up** loads an entity, and runs its due timers.
  *
  * The runner keeps a schedule of the next few seconds in memory, and fills it by polling the store. A commit adds its
- * timers to the schedule directly, so the poll can be rare. Each entity type has its own schedule and limits, so that
- * its backlog delays no other type.
+ * timers to the schedule directly. So a new timer does not wait for a poll, and polls can be rare. Each entity type has
+ * its own schedule and limits, so that its backlog delays no other type.
  */
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -22,11 +22,14 @@ import { CurrentNode, isTestClient, otherShards } from "./placement.ts"
 
 // times are in milliseconds
 const pollInterval = 5000
-/** A runner polls as soon as it has new shards. It looks for them at this interval, without a query. */
+/**
+ * A runner polls as soon as it has new shards. It checks its own list of shards at this interval, which needs no query.
+ */
 const shardCheckInterval = 500
 /**
  * The time between two sweeps. A sweep cleans expired records in the store. It also looks for overdue timers in all
- * shards, which finds the rows of entities whose shard group has changed.
+ * shards. If a deploy has changed the shard group of an entity, its row still names the old shard, and the regular poll
+ * can miss it.
  */
 const sweepInterval = 60_000
 const queryTimeout = 10_000
@@ -62,7 +65,7 @@ interface Type {
   isReadingBacklog: boolean
 }
 
-/** Whether an entity cannot load until its row or the code changes. */
+/** Whether a failure to load an entity is permanent, which means that it lasts until the row or the code changes. */
 const isBroken = (cause: Cause.Cause<unknown>) => {
   const reason = reasonOf(Cause.squash(cause))
   return Cause.hasDies(cause) || (reason !== undefined && reason._tag !== "StoreUnavailable")
@@ -78,8 +81,9 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const awaitTurn = Semaphore.makeUnsafe(maxPerTurn).withPermit(Effect.yieldNow)
   const types = new Map<string, Type>()
   const now = () => clock.currentTimeMillisUnsafe()
-  // Under a test client, no polling loops run, because a test can advance its clock by years. The schedule holds all
-  // timers instead. This works because the process of the test is the only writer.
+  // Under a test client, no polling loops run, because a test can advance its clock by years, which would cause
+  // millions of polls. The schedule holds all timers instead. This works because the process of the test is the only
+  // writer.
   const usesTestClient = isTestClient(sharding)
   const horizon = usesTestClient ? Number.MAX_SAFE_INTEGER : 2 * pollInterval
   const capacity = usesTestClient ? Infinity : maxScheduled
@@ -92,8 +96,8 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     return Effect.logWarning(`could not load ${key} for its timers`, cause)
   }
 
-  // Wakes an entity, and retries after a growing pause if it cannot load until its row or the code changes. Other
-  // failures need no handling, because the next poll finds the entity again.
+  // Wakes an entity. After a permanent failure (see `isBroken`), it retries with a growing pause. Other failures need
+  // no handling, because the next poll finds the entity again.
   const wake = ({ scheduled }: Type, key: string) =>
     Effect.suspend(() => {
       scheduled.delete(key)

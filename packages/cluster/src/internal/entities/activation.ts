@@ -26,7 +26,10 @@ export interface Activation {
   isDurable: boolean
 }
 
-/** The activation whose handlers are being built. Absent under the test runners. */
+/**
+ * The activation whose handlers are being built. It is `undefined` without `GossipCluster`, for example in
+ * `EntityTest`.
+ */
 export const CurrentActivation = Context.Reference<Activation | undefined>("@effect-gossip/cluster/CurrentActivation", {
   defaultValue: () => undefined
 })
@@ -45,7 +48,10 @@ export interface Activations {
  */
 const checkInterval = "50 millis"
 
-/** Starts the one fiber that watches the shards of a runner. Returns a constructor for each layer of entities. */
+/**
+ * Starts the one fiber that watches the shards of a runner. Returns a function that creates the `Activations` for one
+ * layer of entities.
+ */
 export const watch = Effect.fnUntraced(function*({ hasShardId }: Sharding["Service"]) {
   const checks = new Set<() => void>()
   const isNeeded = Latch.makeUnsafe()
@@ -54,7 +60,8 @@ export const watch = Effect.fnUntraced(function*({ hasShardId }: Sharding["Servi
 
   return (): Activations => {
     /**
-     * The activations by their `KeepAliveLatch`. Effect makes one such latch for each, and keeps it through restarts.
+     * The activations by their `KeepAliveLatch`. Effect makes one such latch for each activation and keeps it through
+     * restarts, so the latch identifies the activation.
      */
     const activations = new WeakMap<Latch.Latch, Activation>()
     /**

@@ -51,7 +51,7 @@ export const makeEntityLimit = Effect.fnUntraced(function*(
 
 export type EntityLimit = Effect.Success<ReturnType<typeof makeEntityLimit>>
 
-/** For the test runners, which have no node. */
+/** The limit for runners without a gossip node, such as those of tests. It reports no problem. */
 export const defaultEntityLimit: EntityLimit = {
   limit: Number(defaults.maxResidentEntities),
   onReached: () => undefined
@@ -66,7 +66,10 @@ export class Places extends Context.Service<Places>()("@effect-gossip/cluster/in
     const places = new Map<string, { readonly address: EntityAddress; holders: number }>()
     const shouldRead = Latch.makeUnsafe()
 
-    /** Takes the place of an entity, or shares it if it is taken. Returns the effect that gives the place back. */
+    /**
+     * Takes the place of an entity, or shares that place if the same entity already has one. Returns the effect that
+     * gives the place back.
+     */
     const take = (address: EntityAddress) => {
       const key = keyOf(address)
       const place = places.get(key) ?? { address, holders: 0 }
@@ -118,7 +121,10 @@ export class Places extends Context.Service<Places>()("@effect-gossip/cluster/in
         })
       }),
 
-      /** Waits until the storage may have messages that `limitReads` has left there. */
+      /**
+       * Waits until another read of the storage is worthwhile: a place has become free, or `limitReads` has cut a read
+       * short.
+       */
       awaitRoom: Effect.andThen(shouldRead.await, shouldRead.close)
     }
   })

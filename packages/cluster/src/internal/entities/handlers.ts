@@ -28,15 +28,16 @@ interface Options {
   readonly activations: Activations
   readonly restarts: Restarts
   readonly holds: (shard: ShardId) => boolean
-  /** Counts the entity as active. */
+  /** Counts the entity as running until its scope closes. */
   readonly track: Effect.Effect<void, never, Scope>
   /** Whether the defect of a handler restarts its entity. */
   readonly areDefectsFatal: boolean
 }
 
 /**
- * The cause that is recorded if an entity gets a call again before its handler has started. The entity has then
- * restarted after a defect that this module cannot see, such as that of a middleware.
+ * The defect that is recorded if Effect Cluster delivers a call again although the call's handler has never started.
+ * This means that the entity has restarted after a defect that this module cannot see, such as a defect of a
+ * middleware.
  */
 const notStarted = Cause.die(
   new Error("the entity keeps restarting before it starts this call. The log of its runner has the defect")

@@ -50,7 +50,8 @@ export class Call {
 
   /** Passes the call to its entity, which can involve waiting until its handlers are built. `end` stops this wait. */
   deliver<E>(send: Effect.Effect<void, E>): Effect.Effect<void, E> {
-    // `end` interrupts this fiber. A race against the end would cost each call a second fiber.
+    // `end` interrupts this fiber. The alternative, a race between `send` and a signal from `end`, would cost each call
+    // a second fiber.
     const start = Effect.forkChild(Effect.onError(send, () => this.forget), { startImmediately: true })
     return Effect.flatMap(start, (delivery) => {
       this.#delivery = delivery
@@ -59,8 +60,8 @@ export class Call {
   }
 
   /**
-   * Passes on a reply of the entity. If the call was interrupted, the reply is marked so that the caller repeats the
-   * call, in these cases:
+   * Passes on a reply of the entity. If the call was interrupted, the reply gets a special fiber id that makes the
+   * caller repeat the call. This happens in these cases:
    *
    * - The runner has lost the shard's lock.
    * - The entity is retiring (its shard moves or its runner stops), and the call is a stream or the entity is durable.

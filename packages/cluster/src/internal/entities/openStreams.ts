@@ -22,7 +22,8 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
   yield* Effect.forkScoped(Effect.andThen(awaitRetirement, Effect.delay(isOver.open, gracePeriod)))
 
   // Interrupt the fiber that serves the request. Ending the stream is not enough, because this fiber also waits for
-  // slow consumers. With `Abandon`, a persisted stream stays in the storage for the next owner.
+  // slow consumers. `repeatMark` makes the caller start the stream again. Effect's annotation `Abandon` keeps a
+  // persisted stream in the storage for the next owner.
   const watch = Effect.withFiber((server) => {
     const interrupt = Effect.sync(() => server.interruptUnsafe(repeatMark, Abandon.annotation))
     return Effect.forkChild(isOver.whenOpen(interrupt), { startImmediately: true })
@@ -32,8 +33,8 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
   const ended = isOver.whenOpen(leaveToNextOwner)
   const shieldStep = <A, E>(step: Effect.Effect<A, E>) => Effect.uninterruptible(Effect.raceFirst(step, ended))
   /**
-   * Replaces `Rpc.uninterruptible`. A caller still cannot interrupt the work on an element, but the end of the grace
-   * period does.
+   * Protects a stream whose handler uses `Rpc.uninterruptible`, in place of that wrapper. A caller still cannot
+   * interrupt the work on an element, but the end of the grace period can.
    */
   const shield = (call: Call): Call =>
     Effect.isEffect(call) ? shieldStep(call) : Stream.transformPull(call, (pull) => Effect.succeed(shieldStep(pull)))

@@ -29,12 +29,12 @@ type Policy = Schedule.Schedule<unknown, unknown>
 /** A call fails if it meets another defect this many milliseconds after its first one. */
 const retryTime = 30_000
 
-/** Effect's own policy, which it does not export. */
+/** A copy of Effect's default policy for restarts, which Effect does not export. */
 const defaultPolicy = Schedule.min([Schedule.exponential(500, 1.5), Schedule.spaced("10 seconds")])
 
 /**
- * The time limit of `finish`. It is needed because a restart waits for the former handlers, and an uninterruptible
- * stream among them ends only after the layer has closed.
+ * How long a closing layer waits for the running restarts (see `finish` below). It is needed because a restart waits
+ * for the former handlers, and an uninterruptible stream among them ends only after the layer has closed.
  */
 const finishTimeout = "1 second"
 
@@ -74,8 +74,9 @@ export const make = Effect.fnUntraced(function*(
     })
 
   /**
-   * Waits until the entity retires. During a restart, the wait also ends when `finish` begins, because `finish` waits
-   * for the restarts, and the entities of a closing layer retire only after that.
+   * Waits until the entity retires. During a restart, the wait also ends when the layer starts to close. The two would
+   * otherwise wait for each other, because a closing layer waits for all restarts (in `finish`) before its entities
+   * retire.
    */
   const awaitMove = ({ awaitRetirement, hasStarted }: Activation) =>
     hasStarted ? Effect.raceFirst(awaitRetirement, isClosing.await) : awaitRetirement
@@ -94,8 +95,8 @@ export const make = Effect.fnUntraced(function*(
     recordDefect,
 
     /**
-     * The policy for Effect's restarts. It pauses by itself and then returns a delay of zero, so that a move of the
-     * shard can end the pause early.
+     * The policy for Effect's restarts. The policy does the waiting itself, and gives Effect a delay of zero, so that a
+     * move of the shard can end the pause early.
      */
     policy: Schedule.modifyDelay(policy, ({ duration }) => Effect.as(pause(duration), Duration.zero)),
 

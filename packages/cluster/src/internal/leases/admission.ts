@@ -1,6 +1,7 @@
 /**
  * Decides whether a process may be a runner, which means that it may hold a lease on a machine id. A process that
- * reaches the lease store but not the other runners must host no shards, because their calls would not arrive.
+ * reaches the lease store but not the other runners must host no shards, because the calls of those runners would not
+ * reach its entities.
  *
  * The process checks regularly whether it reaches most runners. This file measures time by counting these checks.
  */
@@ -11,7 +12,10 @@ export interface Runners {
   readonly missing: ReadonlyArray<string>
 }
 
-/** Whether most runners are reached. In a tie, the result is true if the runner with the lowest name is reached. */
+/**
+ * Whether most runners are reached. In a tie, the result is true if the runner with the lowest name is reached. So only
+ * one half of an even split continues.
+ */
 const reachesMost = ({ missing, reached }: Runners): boolean =>
   reached.length === missing.length
     ? !missing.includes([...reached, ...missing].sort()[0]!)
@@ -47,7 +51,8 @@ export class Admission {
    * Returns whether this process may take a lease.
    *
    * If a process is cut off and finds no runner at all, it first waits for one lease duration. An outage of the store
-   * ends all leases, and the process could otherwise take the cluster over, and keep the former runners out.
+   * ends all leases. Without the wait, this process could then become the first runner. The former runners cannot reach
+   * it, so they would not be admitted again.
    *
    * @param formerRunners the number of reachable processes that are or were runners
    */

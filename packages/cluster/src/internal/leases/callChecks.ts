@@ -44,8 +44,8 @@ export const make = Effect.fnUntraced(function*(self: string) {
     else failed.add(name)
   })
 
-  // Check only the runner with the next name, and check all runners only after a failure. So an idle runner keeps only
-  // the connections to its neighbours.
+  // Normally, check only the runner that follows this one in the order of names. Check all runners only after a
+  // failure. An idle runner then needs connections only to its two neighbours in this order.
   const round = Effect.suspend(() => {
     const sorted = runners.toSorted()
     const neighbour = [...sorted.filter((name) => name > self), ...sorted].slice(0, 1)

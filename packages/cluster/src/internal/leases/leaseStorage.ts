@@ -51,14 +51,15 @@ const make = Effect.gen(function*() {
     const runners = (yield* others.list).map((runner) => [runner, isHealthy(runner.address)] as const)
     // Omit this runner if its machine id has changed. Effect Cluster then registers it again, and learns the new id.
     if (registered?.machineId !== own.machineId()) return runners
-    // Without its lease, this runner reports itself as unhealthy, so that it gets no shards. But it does not if it is
-    // alone, because Effect Cluster logs ten warnings a second if no runner is healthy.
+    // Without its lease, this runner reports itself as unhealthy, so that it gets no shards. The exception is a runner
+    // that knows no other runner, because Effect Cluster logs ten warnings a second if no runner is healthy.
     const wantsShards = own.isHeld.isOpen() || runners.length === 0
     return [...runners, [registered.runner, wantsShards && isHealthy(registered.runner.address)] as const]
   })
 
   const storage = RunnerStorage.of({
-    // `register` does not wait for the lease, because Effect Cluster can neither route calls nor shut down meanwhile.
+    // `register` does not wait for the lease, because Effect Cluster can neither route calls nor shut down while
+    // `register` runs.
     register: Effect.fnUntraced(function*(runner, isHealthy) {
       yield* health.set(runner.address, isHealthy)
       yield* isUnregistered.close

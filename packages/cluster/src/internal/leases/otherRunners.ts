@@ -7,7 +7,7 @@ import * as Schedule from "effect/Schedule"
 import { formerRunnerOf, RunnerInfo } from "../runner/runnerInfo.ts"
 import { machinePrefix } from "./runnerLease.ts"
 
-/** The time between two attempts to read the leases, and the longest time for which the list waits for them. */
+/** The time between two attempts to read the leases, and the longest time for which `list` waits for a read. */
 const readTimeout = "100 millis"
 
 export const make = Effect.gen(function*() {
@@ -20,7 +20,8 @@ export const make = Effect.gen(function*() {
   let holders: ReadonlySet<string> | undefined
 
   // If a read fails, keep the old list and retry for one lease duration, so that a short outage moves no shard. After
-  // that time, this node has no shards. It then needs the list only for its calls, and uses gossip instead.
+  // that time, this node's own leases have expired, so it has no shards. It then needs the list only to route its
+  // calls, and lists the live members from gossip instead.
   const read = lease.holders(machinePrefix)
   const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(readTimeout)), lease.duration)
   const update = Effect.match(Effect.catch(read, () => readAgain), {

@@ -1,6 +1,6 @@
 /**
- * Shares the results of Effect's health check between all nodes, in a replicated map. For example, a runner with its
- * own port fails the check if that port is blocked.
+ * Shares the results of Effect's health check between all nodes, in a replicated map. For example, a runner that takes
+ * calls on a separate port fails the check if that port is blocked, although gossip still reaches its node.
  */
 import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
 import { PersistenceError } from "effect/cluster/ClusterError"
@@ -26,7 +26,8 @@ export const make = Effect.map(Unhealthy, (unhealthy) => {
   const allHealthy = Effect.succeed((_: RunnerAddress) => true)
   const read = PersistenceError.refail(Effect.flatMap(unhealthy.size, (size) => size === 0 ? allHealthy : readMarks))
   const set = Effect.fnUntraced(function*(address: RunnerAddress, isHealthy: boolean) {
-    // Skip a write that changes nothing. Each start calls this function, and must not depend on a write to the disk.
+    // Skip a write that changes nothing. Each runner calls this function when it starts, and its start must not depend
+    // on writing the map to the disk.
     if ((yield* read)(address) === isHealthy) return
     yield* PersistenceError.refail(isHealthy ? unhealthy.delete(String(address)) : unhealthy.set(String(address), {}))
   })

@@ -1,8 +1,9 @@
 /**
  * Acquires and keeps the lease on a machine id. A process is a runner while it holds such a lease.
  *
- * The runner also holds a second lease, its **label**, whose name contains its number of shards. With the labels,
- * runners notice that their numbers differ: see `shardCount.ts`.
+ * The runner also holds a second lease, its **label**, whose name contains its number of shards. An example is
+ * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
+ * shards at the same time, and find each other by these labels (see `shardCount.ts`).
  */
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import { Membership } from "@effect-gossip/core/membership/Membership"

@@ -2,7 +2,8 @@
  * Shard locks as leases.
  *
  * The runner extends the leases in the background. This module answers Effect Cluster's frequent lock checks locally,
- * by comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
+ * by comparing expiry times with the clock. A check therefore does not fail because of a lost message, and a shard
+ * stays for nearly the whole duration of its lease.
  *
  * A slow store can grant a lease after Effect Cluster's call to `acquire` has timed out. Such a **late grant** is
  * returned by the next call, or released if Effect Cluster no longer asks for the shard.
@@ -54,8 +55,9 @@ export const make = Effect.fnUntraced(function*(interval: number) {
 
   /**
    * Waits until all leases last beyond the next check by Effect Cluster. The wait is needed because a slow store
-   * extends them only shortly before they expire. If a lease is about to expire, this effect dies. It does not fail,
-   * because Effect Cluster would retry after an error until the lease has expired.
+   * extends them only shortly before they expire. If a lease is about to expire, this effect dies. It uses a defect
+   * instead of an error, because Effect Cluster would retry after an error, and keep the entities running until the
+   * lease has expired.
    */
   const awaitExtension = Effect.gen(function*() {
     while (!(yield* areAllValidFor(margin))) {
@@ -92,8 +94,9 @@ export const make = Effect.fnUntraced(function*(interval: number) {
       if (!hosted.has(name)) requested.add(name)
     }
     hasRequested.openUnsafe()
-    // Each call names all shards that are missing, so late grants for other shards can be released. Do it here too,
-    // because `releaseUnwanted` only runs between requests, which is rare with a slow store.
+    // Each call of `acquire` names all shards that Effect Cluster still wants, so late grants for other shards can be
+    // released. Release them here too. `releaseUnwanted` does nothing while a request is open, and with a slow store a
+    // request is nearly always open.
     if (!isRequesting()) yield* Effect.forkIn(releaseOthers(new Set(names)), scope, { startImmediately: true })
     if (hasLateGrant) return
     if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
@@ -129,8 +132,8 @@ export const make = Effect.fnUntraced(function*(interval: number) {
     }),
 
     /**
-     * Dies if a lease is about to end. If the result only left out the shard, its entities could run for 15 more
-     * seconds.
+     * Dies if a lease is about to end, so that Effect Cluster stops all entities immediately. If the result only left
+     * out the shard, its entities could run for 15 more seconds.
      */
     refresh: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
       if (shards.length === 0) return []

@@ -18,8 +18,9 @@ const effectsPause = 1000
 const pause = Duration.millis(100)
 
 /**
- * After this many acquisitions in a row without a pause, the runner warns that Effect has changed. A single missing
- * pause is normal if an acquisition ends at the same time as its timeout.
+ * After this many acquisitions in a row without a pause, the runner warns that Effect's code has changed, and that this
+ * module no longer finds the pause. A single missing pause is normal if an acquisition ends at the same time as its
+ * timeout.
  */
 const maxMissedPauses = 2
 

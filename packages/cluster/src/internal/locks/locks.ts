@@ -12,7 +12,8 @@ export const lockTimes = (config: ShardingConfig["Service"]) => {
 }
 
 /**
- * How long a runner uses a lock that it cannot extend, in milliseconds. `undefined` stands for the lifetime of a lock.
+ * How long a runner uses a lock that it cannot extend, in milliseconds. If it is `undefined`, `shardLockExpiration`
+ * applies.
  */
 export const LockTimeout = Context.Reference<number | undefined>("@effect-gossip/cluster/LockTimeout", {
   defaultValue: () => undefined

@@ -3,7 +3,8 @@
  * too.
  *
  * A lost connection or a lost lock is no proof, because an outage of the store causes both at a healthy runner. Gossip
- * does not tell it either, because a runner can restart before its failure is detected. So the caller asks the runner:
+ * gives no reliable answer either, because a runner can restart before its failure is detected. So the caller asks the
+ * runner:
  *
  * ```text
  * caller             runner
@@ -53,8 +54,9 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
   const uptime = Effect.sync(() => {
     const now = monotonicNow(clock)
     if (now - checkedAt < 2 * interval) lastTimelyCheckAt = now
-    // Restart the uptime at a moment well inside the stall. Latency then cannot make it seem to begin before the call
-    // that has stalled, or after the repeat of that call.
+    // Let the new uptime begin well inside the stall, and not at its start or its end. A caller computes this moment
+    // with an error of the network latency. Despite that error, the moment must lie after the sending of the stalled
+    // call, and before the sending of its repeat.
     else if (now - lastTimelyCheckAt > longStall) upSince = now - longStall / 2
     checkedAt = now
     return now - upSince
@@ -77,7 +79,7 @@ export const make = Effect.gen(function*() {
   const scope = yield* Effect.scope
   const { interval, longStall } = yield* times
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
-  /** The open `Uptime` request to each runner. All calls that this runner has lost share it. */
+  /** The open `Uptime` request to each runner. All calls that were lost at the same runner share one request. */
   const uptimeRequests = new Map<string, Fiber.Fiber<number>>()
 
   const askUpSince = (host: string) =>

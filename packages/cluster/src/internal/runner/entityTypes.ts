@@ -1,10 +1,11 @@
 /**
  * Records the types of entities that this process hosts or calls, for three purposes.
  *
- * - The command `effect-gossip where` shows the shard of an entity. It needs the entity's type, which computes the
- *   shard group of an id.
+ * - The command `effect-gossip where` shows the shard of an entity. For this, it needs the function `getShardGroup` of
+ *   the entity's type.
  * - A deploy can add a type. Calls to that type must wait until their shard is on a runner that has the type.
- * - A runner warns if it makes or gets a call, but lacks the layer of its type. The compiler cannot see this mistake.
+ * - A runner warns if it makes or gets a call to a type of entity whose layer it lacks. The compiler cannot see this
+ *   mistake.
  */
 import { Status } from "@effect-gossip/core/node/Status"
 import * as EntityId from "effect/cluster/EntityId"

@@ -41,8 +41,8 @@ const orRefuse = <E>(send: Effect.Effect<void, E>, address: EntityAddress) =>
   Effect.catchCauseIf(send, Cause.hasInterruptsOnly, () => refuse(address))
 
 /**
- * Removes the address and the latch of a calling entity from the context. A local caller passes its services on to the
- * handler, where these two would replace those of the called entity.
+ * Removes the `CurrentAddress` and the `KeepAliveLatch` of a calling entity from the context. A local caller passes its
+ * services on to the handler, where these two would replace those of the called entity.
  */
 const withoutCaller = <A, E>(send: Effect.Effect<A, E>) =>
   Effect.updateContext(
@@ -85,8 +85,9 @@ export const layerRunners = Layer.effect(
 /**
  * Makes the layer of an entity type wait for its last entity when it closes.
  *
- * Effect Cluster does not wait for an entity whose shard is already moving, which is common during a deploy. It would
- * interrupt the open calls of that entity. `entityTerminationTimeout` limits the wait for these calls.
+ * Effect Cluster does not wait for an entity whose shard is already moving, which is common during a deploy. Without
+ * this counter, closing the layer would interrupt the open calls of that entity. `entityTerminationTimeout` limits the
+ * wait for these calls.
  */
 const makeEntityCounter = Effect.gen(function*() {
   const isEmpty = Latch.makeUnsafe(true)
@@ -119,7 +120,8 @@ export const layerSharding = Layer.effect(
 
     /**
      * Whether the caller has computed another shard for the entity than this runner does. This happens if it has
-     * another number of shards. The lock of that shard does not protect the entity.
+     * another number of shards. The lock of the caller's shard then does not protect the entity, which could run on two
+     * runners.
      */
     const detectWrongShard = ({ entityId, shardId }: EntityAddress) => {
       const isWrong = sharding.getShardId(entityId, shardId.group).id !== shardId.id
@@ -130,8 +132,9 @@ export const layerSharding = Layer.effect(
     const receive = Effect.fnUntraced(function*(message: Message.IncomingRequest<Rpc.Any>) {
       const { callerScope, envelope } = message
       const { address } = envelope
-      // If the runner has the shard, check its lock. If it does not, Effect Cluster lets the call wait for a lock that
-      // is being acquired. So refuse such a call only during a shutdown, in which no entity takes new calls.
+      // If the runner has the shard, check its lock. If the runner does not have the shard, it may be acquiring the
+      // lock, and Effect Cluster lets the call wait for that. So refuse such a call only during a shutdown, in which no
+      // entity takes new calls.
       const isGone = sharding.hasShardId(address.shardId) ? !holds(address.shardId) : yield* sharding.isShutdown
       if (isGone || detectWrongShard(address) || !hosted.check(address.entityType)) return yield* refuse(address)
       const call = calls.add(envelope, (reply) => {

@@ -48,8 +48,8 @@ interface OpenCall {
   /** Asks the runner of the last attempt whether it has died since that attempt was sent. */
   askRunner?: Effect.Effect<Deaths.DeathCheck> | undefined
   /**
-   * One check for each runner that may have died with the call. While there are fewer than `maxDeaths`, a check can
-   * still be pending, or say that its runner has not died.
+   * One check for each runner that may have died while it had the call. The results are evaluated only when there are
+   * `maxDeaths` checks. A shorter list can therefore contain checks that are pending, or whose runner is alive.
    */
   deaths: ReadonlyArray<Deaths.DeathCheck>
 }
@@ -58,8 +58,9 @@ interface OpenCall {
 const maxDeaths = 2
 
 /**
- * Counts the runner of the last attempt if it has died. Run this effect when an attempt has lost its connection or its
- * lock. It waits for the checks only if there are `maxDeaths` of them, because only then could the repeat be refused.
+ * Adds a check of the last attempt's runner to `call.deaths`. Run this effect when an attempt has lost its connection,
+ * or its runner has lost the shard's lock. With `maxDeaths` checks, the next repeat could be refused. Only then does
+ * this effect wait for the results, and keep the checks of the runners that have died.
  */
 const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefined) {
   if (call?.askRunner === undefined || call.deaths.length >= maxDeaths) return
@@ -79,12 +80,14 @@ class Attempts extends Context.Service<Attempts, Map<string, OpenCall>>()(
  */
 const maxPause = 1000
 
-/** The time between two checks of a call whose type this runner lacks. */
+/**
+ * A local call waits while this runner lacks the layer of its entity type. It checks for the layer at this interval.
+ */
 const typeCheckInterval = "100 millis"
 
 /**
- * Returns a function that reads the milliseconds since this call. It takes the larger result of two clocks, because the
- * wall clock can jump back, and the monotonic clock stops while the machine sleeps.
+ * Returns a function that reads the milliseconds since the stopwatch was created. It takes the larger result of two
+ * clocks, because the wall clock can jump back, and the monotonic clock stops while the machine sleeps.
  */
 const stopwatch = (clock: Clock) => {
   const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), monotonicNow(clock)]
@@ -127,7 +130,8 @@ export const layerSharding = Layer.effect(
     const caller = (yield* makeIds)()
     /**
      * The open calls to each entity. `numbers` has their sequence numbers in rising order. Each open call also has a
-     * slot (see `callIds.ts`), and `free` has the slots of ended calls, which later calls reuse.
+     * slot: a small number under which the entity stores its reply (see `callIds.ts`). `free` has the slots of ended
+     * calls, which later calls reuse.
      */
     const open = new Map<string, { readonly numbers: Set<number>; readonly free: Array<number> }>()
     let count = 0
@@ -188,7 +192,8 @@ export const layerSharding = Layer.effect(
             isTestClient(sharding) || sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
           const lacksType = () => hosted?.has(entity.type) === false
           // A call must wait while its shard is on this runner and its type is missing, because Effect Cluster would
-          // end it with a defect. That also happens if the shard moves here during the call.
+          // end it with a defect. If the shard moves here during the call, that defect still occurs, and the call is
+          // then repeated.
           const mustWait = () => lacksType() && isLocal()
           const awaitType = Effect.whileLoop({
             while: mustWait,
@@ -221,8 +226,8 @@ export const layerSharding = Layer.effect(
 ).pipe(Layer.provide(Attempts.layer))
 
 /**
- * If a reply has failed to decode, replaces the `SchemaError` with a helpful message. A defect of the remote handler is
- * not affected, because it arrives as a plain `Error`.
+ * If a reply has failed to decode, replaces the `SchemaError` with a helpful message. A `SchemaError` with which the
+ * remote handler has died is not replaced, because it arrives as a plain `Error`.
  */
 const explain = <R extends Rpc.Any>(reply: Reply.Reply<R>, { address, tag }: Envelope.Request<R>, node: string) => {
   const cause = reply._tag === "WithExit" && Exit.isFailure(reply.exit) && Cause.hasDies(reply.exit.cause)

@@ -24,7 +24,8 @@ export const layer = Layer.unwrap(Effect.gen(function*() {
     const sharding = yield* Sharding.Sharding
     yield* cancelAtClose
     if (!preemptiveShutdown) return sharding
-    // Also cancel when a layer of entities closes, because with `preemptiveShutdown` the first one starts the shutdown.
+    // Also cancel when a layer of entities closes, because with `preemptiveShutdown` the first layer that closes starts
+    // the shutdown.
     return Sharding.Sharding.of({
       ...sharding,
       registerEntity: (...args) => Effect.andThen(sharding.registerEntity(...args), cancelAtClose)

@@ -2,8 +2,8 @@
  * `RunnerServer.layer`, but a runner that stops does not interrupt its callers.
  *
  * When Effect's server stops, it answers open calls with an interruption, which ends the fiber of the caller. With this
- * layer, the caller gets an error or a closed connection instead. It then reads its reply from the storage, or calls
- * the next owner.
+ * layer, the caller gets an error or a closed connection instead. The caller then reads its reply from the storage, or
+ * calls the next owner.
  *
  * If the entity itself interrupts a handler, for example after `entityTerminationTimeout`, the caller still gets that
  * interruption as its reply.

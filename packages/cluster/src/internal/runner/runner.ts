@@ -34,7 +34,7 @@ import * as PromptShutdown from "./promptShutdown.ts"
 import * as QuietServer from "./quietServer.ts"
 import * as RunnerClients from "./runnerClients.ts"
 
-/** See the options of `GossipCluster`. */
+/** The options of `GossipCluster` that do not depend on the storage. */
 interface Options {
   readonly clientOnly?: boolean | undefined
   readonly shardingConfig?: Partial<ShardingConfig.ShardingConfig["Service"]> | undefined
@@ -135,8 +135,9 @@ export const layerDatabase = <E, R, A, E2, R2>(
   storage: Layer.Layer<RunnerStorage, E, R>,
   messages: Layer.Layer<A, E2, R2>
 ) => {
-  // Refreshes can be frequent, because they only read the clock. But Effect also uses this interval as the timeout of
-  // `resetShards`, so `ShardResets` has to complete slow resets.
+  // Refreshes of the locks can be frequent, because they only compare expiry times with the clock. But Effect also uses
+  // this short interval as the timeout of `MessageStorage.resetShards`. `ShardResets` therefore lets a slow reset
+  // finish in the background.
   const shardingConfig = { shardLockRefreshInterval: 500, ...options.shardingConfig }
   return runner(options, storage, layerPingHealth).pipe(
     Layer.provide(ShardResets.layer),

@@ -59,14 +59,14 @@ export const make = Effect.gen(function*() {
     isBlocked: () => conflictMessage !== undefined,
     /**
      * Makes the node report that it is not ready, until `announce` runs. A process that only calls entities never runs
-     * this effect.
+     * this effect, so its readiness is not affected.
      */
     start: Effect.gen(function*() {
       condition ??= yield* Scope.provide(readiness.add("runner", "this process is not yet a runner"), scope)
     }),
     /**
-     * Returns whether this runner may host shards, because there is no conflict. `labels` are the stored labels, each
-     * with the name of its runner.
+     * Returns true if there is no conflict, so that this runner may host shards. Otherwise, it reports the conflict.
+     * `labels` are the stored labels, each with the name of its runner.
      */
     checkCompatibility: Effect.fnUntraced(function*(labels: Iterable<readonly [label: string, runner: string]>) {
       const conflict = [...labels, ...yield* announced].find(([label]) => countOf(label) !== shards)
@@ -86,7 +86,10 @@ export const make = Effect.gen(function*() {
       conflictMessage = undefined
       condition?.setUnsafe(undefined)
     }),
-    /** Announces that this process is no runner anymore. Its entities may still run. */
+    /**
+     * Announces that this process is no runner anymore. The number of shards stays in the metadata, because the
+     * entities of this process may still run.
+     */
     withdraw: Effect.suspend(() => isAnnounced ? info.set({ ...noRunner, shards }) : Effect.void)
   }
 })

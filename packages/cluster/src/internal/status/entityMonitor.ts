@@ -1,4 +1,7 @@
-/** Shows one type of durable entities in metrics, spans and the status. Only spans and the log name single entities. */
+/**
+ * Shows one type of durable entities in metrics, spans and the status. The ids of single entities appear only in spans
+ * and in the log.
+ */
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"

@@ -11,7 +11,7 @@ import { CurrentNode, storedShard } from "../durable/placement.ts"
 import { atOnce, dueAt, type StoredTimer } from "../durable/row.ts"
 import type { WatchedStore } from "./watchedStore.ts"
 
-/** Milliseconds between two counts. A timer counts as late if it is overdue by the same time. */
+/** Milliseconds between two counts. A timer also counts as late once it is overdue by this much. */
 const interval = 5000
 const limit = 1000
 

@@ -48,7 +48,8 @@ export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
   return {
     recordMoves,
     /**
-     * Logs the first failed refresh of an outage. In the storages of this package, that means that the locks are lost.
+     * Logs the first failed refresh of an outage. With the storages of this package, a failed refresh means that the
+     * locks are lost.
      */
     logLoss: (cause: Cause.Cause<unknown>) =>
       Effect.suspend(() => {

@@ -19,7 +19,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
 
   /**
    * Wraps one operation, and tracks its failures. Each operation is tracked separately, because a database with a full
-   * disk, or a standby, still answers reads while writes fail.
+   * disk, or a read-only standby server, still answers reads while writes fail.
    */
   const watch = <Args extends ReadonlyArray<unknown>, A, E>(operation: (...args: Args) => Effect.Effect<A, E>) => {
     let running = 0

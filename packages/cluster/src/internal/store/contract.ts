@@ -94,7 +94,9 @@ export interface Write {
   readonly wake: number | null
   /** New events, with distinct positions above `trim`. Each replaces a stored event with the same position. */
   readonly events: ReadonlyArray<StoredEvent>
-  /** The write deletes the entity's events with a position above `trimmed`, up to and including this one. */
+  /**
+   * The write deletes the events with `trimmed < position <= trim`. With 10 and 12, it deletes the events 11 and 12.
+   */
   readonly trim: number
   /**
    * The `trim` of an earlier write that has succeeded, or 0. The events up to this position are already deleted, so the
@@ -196,10 +198,11 @@ export interface Operations {
    * Makes `owner` the owner of each row, and returns all of these rows. The keys are distinct and sorted.
    *
    * A missing row is created: it is empty, and has version 0. An empty row then expires no earlier than `keepFor` from
-   * now. The result must include each write that the former owner has made or will make.
+   * now. The result must include each applied write of the former owner. No write of that owner may be applied after
+   * the claim.
    *
-   * Each attempt has a new token, which nobody uses unless the attempt succeeds. So a late claim only makes the next
-   * write fail.
+   * Each attempt has a new token, which nobody uses unless the attempt succeeds. So if a failed attempt takes effect
+   * late, nobody can write with its token. It only makes the next write of the current owner fail.
    */
   readonly claim: (
     claims: ReadonlyArray<Claim>,
@@ -226,8 +229,8 @@ export interface Operations {
   /**
    * Returns the first `limit` events of an entity with a position above `after`, in their order.
    *
-   * The result should end with the event at which its values reach `maxLength`, in bytes or in characters. The caller
-   * would drop further events, and read them again.
+   * The result should end with the event at which its values reach `maxLength`, in bytes or in characters. Further
+   * events are wasted, because the caller drops them and reads them again later.
    */
   readonly events: (
     query: { readonly key: string; readonly after: number; readonly limit: number; readonly maxLength?: number }

@@ -18,7 +18,10 @@ export interface Dialect {
   readonly now: Fragment
   /** A table of the elements of a JSON array, with the column `value`. */
   readonly elements: (json: string) => Fragment
-  /** Locks the rows of the entities in a batch in its order, so that two batches cannot deadlock. Returns the batch. */
+  /**
+   * Locks the rows of a batch's entities in the order of the batch, so that two batches cannot deadlock. Returns the
+   * batch.
+   */
   readonly lockInOrder: (batch: Fragment) => Fragment
   /** A clause for the end of a `SELECT`. It locks the selected rows, and skips those that are already locked. */
   readonly skipLocked: Fragment
@@ -27,7 +30,7 @@ export interface Dialect {
 
   /** Runs all statements that create the tables in one transaction. */
   readonly create: (statements: ReadonlyArray<Statement<unknown>>) => Result
-  /** Runs a query whose result is neither outdated, nor lost in a failover. */
+  /** Runs a query that sees all earlier commits, and returns only data that a failover cannot undo. */
   readonly read: (query: Statement<unknown>) => Result
   /** Runs a query without the guarantees of `read`. */
   readonly peek: (query: Statement<unknown>) => Result

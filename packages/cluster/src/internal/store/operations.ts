@@ -17,8 +17,8 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
   const integer = (value: number) => sql`CAST(${value} AS BIGINT)`
 
   /**
-   * The condition "at most `time`". It has a needless lower bound, because PostgreSQL then chooses the index even
-   * before it has statistics.
+   * The condition "at most `time`". Its lower bound excludes no row. It only makes PostgreSQL choose the index even
+   * before the table has statistics.
    */
   const upTo = (time: Fragment) => sql`BETWEEN ${integer(Number.MIN_SAFE_INTEGER)} AND ${time}`
 
@@ -69,7 +69,11 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
       })
     )
 
-  /** The statements for the events and receipts of those writes whose keys are `applied`. */
+  /**
+   * Returns a function that builds the statements for the events and receipts of a batch, or `undefined` if none are
+   * needed. That function takes a subquery that selects the keys of the accepted writes, so a refused write changes no
+   * events or receipts.
+   */
   const followUpsOf = (writes: ReadonlyArray<Write>) => {
     const added = writes.flatMap(({ events, key }) => events.map((event) => ({ key, ...event })))
     const trims = writes.filter(({ trim, trimmed }) => trim > trimmed)

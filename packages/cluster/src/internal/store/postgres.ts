@@ -1,13 +1,13 @@
 /**
  * The entity store on PostgreSQL. Each commit is a single, unnamed statement. So it works through every connection
- * pooler, and a frozen runner holds no lock.
+ * pooler, and no transaction stays open that would keep row locks while a runner is frozen.
  *
  * A result must not be lost in a failover to a synchronous standby. Two things endanger this. A commit whose wait for
  * the standby is cancelled becomes visible before the standby has it. And a former primary answers with old data.
  *
- * But a commit that writes something waits until the standby has all earlier commits. So each operation whose result is
- * used writes something. Claims and repeated writes change their rows again, and queries contain a **barrier**: a dummy
- * write that only causes this wait.
+ * The remedy for both is a write, because a commit that writes something waits until the standby has all earlier
+ * commits. So each operation whose result is used includes a write. Claims and repeated writes change their rows again,
+ * and queries contain a **barrier**: a dummy write that only causes this wait.
  */
 import { SqlConnections } from "@effect-gossip/core/internal"
 import * as Duration from "effect/Duration"
@@ -16,7 +16,10 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import type { Statement } from "effect/sql/Statement"
 import type { Dialect, Names } from "./dialect.ts"
 
-/** Number of connections of the pool that are left for the shard locks, the lease store and the application. */
+/**
+ * The store keeps a connection for itself only if this many remain in the pool for the shard locks, the lease store and
+ * the application.
+ */
 const spare = 4
 
 /** If a statement takes more milliseconds than this, an administrator may have cancelled its wait for the standby. */

@@ -44,8 +44,8 @@ export const make = Effect.gen(function*() {
   }, Effect.provideService(ShardingConfig.ShardingConfig, ShardingConfig.defaults))
 
   /**
-   * Makes one attempt of a call. If the entity stops meanwhile, the call ends with `repeatMark`, so that the client
-   * repeats it.
+   * Makes one attempt of a call. If the entity stops meanwhile, the call ends with an interruption by the special fiber
+   * id `repeatMark`, which makes the client repeat the call.
    */
   const attempt = Effect.fnUntraced(function*(type: string, id: string, send: (client: Client) => Call) {
     if (!types.has(type)) yield* isUp.await
@@ -68,12 +68,12 @@ export const make = Effect.gen(function*() {
         return Stream.unwrap(call as Effect.Effect<Stream.Stream<unknown>>)
       }
       const result = Effect.flatten(call as Effect.Effect<Effect.Effect<unknown>>)
-      // Skip `after` for internal calls. Readers of an entity's events make these calls, and must be able to catch up
-      // while a call of the test runs `runPendingFibers`.
+      // Do not run the effect `after` for internal calls. The streams `follow` and `states` make these calls, and must
+      // be able to catch up while a call of the test runs `runPendingFibers`.
       return isInternal(rpc._tag) ? result : Effect.ensuring(result, after)
     }
 
-  /** `after` runs at the end of each call. */
+  /** Builds a `Sharding` whose clients run the effect `after` at the end of each call. */
   const shardingWith = (after: Effect.Effect<unknown>) => {
     const makeClient = ({ protocol, type }: AnyEntity) =>
       Effect.succeed((id: string): Client =>
@@ -90,8 +90,8 @@ export const make = Effect.gen(function*() {
     /** The `Sharding` that the entities use. */
     inside,
     /**
-     * The `Sharding` that the test uses. Each call ends with `runPendingFibers`, because the test may advance the clock
-     * next.
+     * The `Sharding` that the test uses. Each call ends with `runPendingFibers`, so that the work that the call has
+     * started is done before the test advances the clock.
      */
     outside: yield* shardingWith(runPendingFibers),
     /** Runs an effect that starts the entities. Meanwhile, calls to a type without a layer wait instead of failing. */

@@ -12,7 +12,8 @@
  *   Rumor                                         ->
  * ```
  *
- * A _range_ is a part of the set of ids. A range with many ids is split again (see `reconciliation/ranges.ts`).
+ * A _digest_ summarizes the rumors of a node. A _range_ is a part of the set of their ids. A range with many ids is
+ * split again (see `reconciliation/ranges.ts`).
  */
 import type { Address } from "../../Address.ts"
 import { keyOf } from "../../internal/idMap.ts"
@@ -165,7 +166,10 @@ export class AntiEntropy {
     return options.skipsOlderRumors === true && maxAge < options.retention ? maxAge : undefined
   }
 
-  /** Returns the index of the rumors that a comparison covers, whose age is between `settling` and the retention. */
+  /**
+   * Returns the index of the _settled_ rumors: those whose age is between the option `settling` and the retention. A
+   * comparison covers only these rumors.
+   */
   #settled(): ItemIndex<number> {
     const { clock, options, store } = this.#environment
     return store.settled(options.antiEntropy.settling, clock.now)
@@ -265,8 +269,9 @@ export class AntiEntropy {
    * Returns whether to send a rumor that is missing from the digest of a peer. The rumor must not be older than the
    * peer's `maxAge`.
    *
-   * Its age must also be well within the range that digests cover. Ages do not include the time in transit, so a rumor
-   * that is just old enough here may still be too young on the peer. That peer has the rumor, but leaves it out.
+   * The rumor's age must also lie between `settling` and the retention, with a margin at both ends, because nodes
+   * disagree slightly about ages. For example, a rumor that is just old enough for a digest here may still be too young
+   * on the peer. The peer then has the rumor, although its digest leaves the rumor out.
    */
   #isWanted(id: number, maxAge: number): boolean {
     const { clock, options: { antiEntropy: { settling }, retention }, store } = this.#environment

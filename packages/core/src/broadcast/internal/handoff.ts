@@ -11,8 +11,9 @@
  *                            <-   HandoffResponse, lacking nothing
  * ```
  *
- * A node is responsible for its own rumors, for those that it has got in a handoff, and for those of a publisher that
- * has died. New nodes do not fetch old rumors, so a rolling restart would otherwise remove the last copy.
+ * A node hands off its own rumors, those that it has got in a handoff, and those of a publisher that has died. New
+ * nodes do not fetch rumors from before their start, so without the handoff a rolling restart would remove the last
+ * copy.
  *
  * This file handles the messages, and `lifecycleHandoff.ts` repeats the request until the member lacks nothing.
  */
@@ -101,7 +102,7 @@ export class Handoff {
       if (held !== undefined) held.isAdopted = true
     }
     const lacking = ids.filter((id) => !store.has(id))
-    // request them as large rumors, so that they travel on the connection
+    // Request the missing rumors as if they were too large for a datagram, so that they travel on the connection.
     this.#requests.add(from, [], lacking, false)
     return { _tag: "HandoffResponse", lacking: packIds(lacking), leaving: options.isLeaving?.() === true }
   }

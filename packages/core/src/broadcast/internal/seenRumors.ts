@@ -47,9 +47,9 @@ export class SeenRumors {
   add(id: number, now: number): void {
     const span = now - this.#since
     if (this.#ids.isFull || span >= this.#window + maxTransit) {
-      // All rumors that are forgotten now were published before `#since`. A copy of such a rumor can seem younger,
-      // because its age does not include the time in transit. A safety margin covers this difference. When many rumors
-      // arrive, the margin is shorter, so that the node still accepts new rumors.
+      // Starting a generation forgets the ids of rumors that were published before `#since`. Set the cutoff a little
+      // later than that, because a copy of such a rumor can seem younger: its age does not include the time in transit.
+      // When many rumors arrive, this margin is shorter, so that the node still accepts new rumors.
       if (this.#ids.startGeneration()) this.#forgottenUntil = this.#since + Math.min(maxTransit, span / 2)
       this.#since = now
     }

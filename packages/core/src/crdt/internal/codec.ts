@@ -14,7 +14,7 @@ export class Unreadable {
 
 /**
  * Marks a name that shares a prefix with the previous name. Only the rest of the name follows. No name can contain this
- * byte.
+ * byte, so the mark is unambiguous.
  */
 const prefixMark = 1
 
@@ -29,7 +29,7 @@ const prefixLength = (a: Uint8Array, b: Uint8Array): number => {
 }
 
 export class StateWriter extends Writer {
-  /** Writes a length-prefixed string. The string must come from `toText`. */
+  /** Writes a length-prefixed string. The string must come from `toText`, which turns each byte into one character. */
   string(text: string): this {
     return this.number(text.length).text(text)
   }

@@ -5,10 +5,14 @@
  * The first entry of each replica is the exception. It is called the anchor, and stays until the counter is removed.
  * For example, after increments of 5, 1 and 2, a replica has the anchor 5 under dot 1, and the total 8 under dot 3.
  *
- * Anchors are needed for retirement, which replaces the totals of old replicas with their sum. The sum is stored under
- * the anchor of the oldest of these replicas. Two concurrent retirements therefore use the same dot, and a merge keeps
- * the larger sum. Any other dot would be unsafe: a late write of its replica would replace that dot, and so remove the
- * whole sum.
+ * Anchors are needed for *retirement*, which saves space: it replaces the totals of all replicas that have started
+ * before some time with their sum. The sum is stored under the anchor of the oldest replica. Every retirement includes
+ * the oldest replica, so two concurrent retirements store their sums under the same dot, and a merge keeps the larger
+ * sum. For example, replica A has the total 8, and the younger replica B has 4. One node retires only A, and stores 8
+ * under the anchor of A. Another node retires both, and stores 12 there. The merge keeps 12.
+ *
+ * The sum would not be safe under a dot that is not an anchor, such as dot 3 in the first example. If a later increment
+ * of that replica arrived after the retirement, the increment would replace dot 3, and so remove the whole sum.
  *
  * @pure
  */

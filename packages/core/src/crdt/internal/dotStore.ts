@@ -6,9 +6,9 @@
  * therefore need no tombstones, as in the optimized OR-set (Bieniusa et al. 2012).
  *
  * For each dot, a replica is in one of three states: it has not seen the dot, it has the data of the dot, or it has
- * already removed the data. For each dot, a join keeps whichever of the two states is further along. If both replicas
- * have data for the dot, their data are joined. The join is commutative, associative and idempotent, provided that the
- * context contains every dot in the store.
+ * already removed the data. A *join* merges two stores. For each dot, it keeps whichever of the two states comes later
+ * in this list. If both replicas have data for the dot, their data are joined. The join is commutative, associative and
+ * idempotent, provided that the context contains every dot in the store.
  */
 import { Malformed } from "../../internal/bytes.ts"
 import {
@@ -55,8 +55,9 @@ export interface DotStore<S> {
   /** Number of counters whose sum is above 2^53 - 1. */
   readonly countOverflows: (store: S) => number
   /**
-   * Returns the data to keep when all incarnations lower than `incarnation` are retired. The result contains only the
-   * data of these incarnations. A counter combines their entries into one sum, and other CRDTs keep them unchanged.
+   * Returns the data to keep when all incarnations lower than `incarnation` are *retired*, which means that the context
+   * stops tracking their writes one by one. The result contains only the data of these incarnations. A counter combines
+   * their entries into one sum, and other CRDTs keep them unchanged.
    */
   readonly compact: (store: S, incarnation: number) => S
   /** Whether the store consists of counters. */

@@ -10,7 +10,7 @@ import { Unreadable } from "./codec.ts"
 import { invalidArgument } from "./crdtError.ts"
 import type { Keys } from "./dotStore.ts"
 
-/** A value with its original encoding. `text` is the encoding converted to a string with `toText`. */
+/** A value with its original encoding. `text` is the encoding as a string, with one character for each byte. */
 export interface Held<A> {
   readonly value: A | Unreadable
   readonly text: string
@@ -70,7 +70,8 @@ export const identities = <S extends Schema.Codec<unknown, unknown>>(schema: S):
     if (textOrNone(value) !== encoded) throw new Malformed("values in their only encoding")
     return value
   }
-  // some schemas decode values that they cannot encode
+  // Encoding can fail even for a value that was just decoded, because some schemas decode values that they cannot
+  // encode.
   const textOrNone = (value: S["Type"]): string | undefined => {
     try {
       return text(value)

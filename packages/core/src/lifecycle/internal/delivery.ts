@@ -47,14 +47,15 @@ export type Delivery = "Delivered" | "Last" | "Unwanted" | "Unreachable"
 export const deliver = Effect.fnUntraced(
   function*(handoff: Handoff, node: Kernel, hasLeft: (id: string) => boolean): Effect.fn.Return<Delivery> {
     const failed = new Set<string>()
-    // The latest answer of each member. It also covers the members that die while this function runs.
+    // The latest answer of each member. A member that dies while this function runs keeps its entry.
     const last = new Map<string, HandoffStatus>()
     const ask = (peer: Peer) => Effect.map(handoff.statusOf(peer), (status) => ({ peer, status }))
     const endsSearch = ({ peer, status }: { readonly peer: Peer; readonly status: HandoffStatus }) =>
       (status === "Staying" && !failed.has(peer.id)) || node.directory.isCutOff()
     for (let delay = 25; !node.directory.isCutOff(); delay = Math.min(maxRetryDelay, 2 * delay)) {
       const peers = yield* shuffled(node.members)
-      // Ask more and more members, until one stays to which no handoff has failed yet.
+      // Ask more and more members, until one answers `Staying`. A member to which a transfer has already failed does
+      // not end the search.
       const answers = yield* askInWaves(peers, ask, endsSearch)
       for (const { peer, status } of answers) last.set(peer.id, status)
       const staying = answers.filter(({ status }) => status === "Staying").map(({ peer }) => peer)

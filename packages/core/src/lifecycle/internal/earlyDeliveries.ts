@@ -7,8 +7,8 @@
  * deliveries.
  *
  * A layer that is still open does not report itself as leaving, so it can get more data after its early delivery, for
- * example from another leaving node. The `revision` of its handoff then changes, and the layer delivers the data again
- * when it closes.
+ * example from another leaving node. Each handoff has a `revision`, a text that changes with its data. If the revision
+ * has changed since the early delivery, the layer delivers the data again when it closes.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -11,7 +11,7 @@
  * - `Silent`: the question has timed out, so a partition may hide a node.
  *
  * The node may also go on without a ready node, for example as the first node of a new cluster. It never does so while
- * `Discovery` lists ready nodes that still run: see `readyNodes.ts`.
+ * `Discovery` lists ready nodes that still run, because they have the cluster's data. `readyNodes.ts` keeps that list.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -34,7 +34,7 @@ import type { ReadyNodes } from "./readyNodes.ts"
 /** Time that a name service or a node has to answer, in milliseconds. */
 const answerTimeout = 5000
 
-/** The time between two rounds of questions grows to this many milliseconds. */
+/** The time between two rounds of questions doubles, up to this many milliseconds. */
 const maxInterval = 5000
 
 /**
@@ -186,7 +186,10 @@ class Evidence {
     return isLate ? { isAlone: true } : undefined
   }
 
-  /** Records as a refusal that a ready node accepts the question, but has not become a member by the deadline. */
+  /**
+   * Handles a ready node that has answered `Accepted`, but has not become a member by the deadline. This counts as a
+   * refusal.
+   */
   #refuseBy(id: string, now: number): void {
     this.refusal = `the ready node ${id} answers, but the join fails. Check the names and clocks of both nodes`
     this.deadline = now + this.#timeout
@@ -219,8 +222,8 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, readyNode
     if (round > steadyRounds) interval = Math.min(maxInterval, 2 * interval)
     const { version } = members
     const asked = askAround(options.seeds, readyNodes, Math.max(1000, limited(answerTimeout)))
-    // Abandon this round if the last of the ready nodes stops, because the questions to those nodes need no answer any
-    // more.
+    // Abandon this round if the discovery's list of ready nodes becomes empty. Those nodes have stopped, so there is no
+    // point in waiting for their answers.
     const result = yield* Effect.raceFirst(asked, Effect.as(readyNodes.emptied, undefined))
     if (result === undefined) continue
     const { answers, hasDiscoveryFailed } = result

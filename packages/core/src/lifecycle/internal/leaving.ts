@@ -68,7 +68,8 @@ const makeAttempt = Effect.fnUntraced(function*(
   const membership = yield* Membership
   const transport = yield* Transport
   const isIsolated = () => !startup.hasJoined() && node.members.size === 0
-  // Cache the results of the following effects, so that a leave waits for each of them once, and not once per handoff.
+  // Cache the results of the following effects, so that a leave waits for each of them only once, and not once per
+  // handoff.
   const joined = yield* Effect.cachedWithTTL(within(maxMembershipWait, startup.joined), maxMembershipWait)
   const lookUps = seeds.map((seed) => Effect.catchCause(transport.resolve(seed), () => Effect.succeed([])))
   const findSeeds = yield* Effect.cachedWithTTL(
@@ -92,8 +93,8 @@ const makeAttempt = Effect.fnUntraced(function*(
   return Effect.fnUntraced(function*(handoff: Handoff) {
     if (!isRefused() && isIsolated()) yield* Effect.exit(joined)
     if (isRefused() || isIsolated()) return "NotJoined" as const
-    // If no seed is a member, join the seeds first. A restarted seed can be ready without any data before the other
-    // nodes have found it, and new nodes would find only that seed.
+    // If no seed is a member, join the seeds first, so that they can get the data too. A restarted seed can be ready
+    // without any data before the other nodes have found it, and new nodes would then find only that empty seed.
     const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
     if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
     const delivery = deliverToMembers(handoff)
@@ -206,8 +207,9 @@ const rejoinDeadMembers = Effect.fnUntraced(
 )
 
 /**
- * Returns whether a live member has started after this node, and within the last `startTime` milliseconds. The
- * incarnation number shows this, because its first value is the Unix time at which the member has started.
+ * Returns whether a live member has started after this node, and within the last `startTime` milliseconds. The member's
+ * incarnation number serves as its start time, because the first incarnation is the Unix time at which the member has
+ * started.
  */
 const hasStartingMember = Effect.fnUntraced(function*(membership: Membership["Service"]) {
   const now = yield* Clock.currentTimeMillis

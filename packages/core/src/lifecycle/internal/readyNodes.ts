@@ -5,7 +5,8 @@
  * list of the other nodes that have been ready. If the list is not empty, the cluster runs and has data. The starting
  * node must then reach one of the listed nodes, however long that takes.
  *
- * The list matters until this node has been ready itself. After that, the class polls it only during `consult`.
+ * The list matters until this node has been ready itself. After that, the class polls it only while a caller asks for
+ * it, by keeping a scope of `consult` open.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -92,8 +93,9 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
   readonly emptied = this.#emptied.await
 
   /**
-   * Returns whether a peer is one of the listed nodes. Only a record that this node has seen renewed counts, because a
-   * restarted process can have the name and the address of a crashed one.
+   * Returns whether a peer is one of the listed nodes. A record counts only if this node has seen it being renewed.
+   * Otherwise it could be left over from a crashed process, and the peer could be a new process with the same name and
+   * address, but without the data.
    */
   includes({ address, id }: { readonly address: Address; readonly id: string }): boolean {
     return this.#renewed().some((node) => node.name === id && node.address === address)

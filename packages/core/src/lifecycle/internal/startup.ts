@@ -25,8 +25,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   const builds = yield* currentBuilds
   for (const build of builds) yield* build.hold(readiness)
-  // A node is "plain" if the application has provided it without `Gossip.provideNode`. Such a node cannot tell when the
-  // application has built its layers.
+  // Without `Gossip.provideNode`, no build is registered. The node then cannot tell when the application has built its
+  // layers, and may become ready before that.
   const mayBeReadyEarly = builds.length === 0
   node.directory.setReadiness(readiness.isReadyUnsafe)
   const readyNodes = (yield* CurrentReadyNodes) ?? new ReadyNodes()

@@ -58,7 +58,7 @@ export interface MembershipMachine extends DirectoryMachine<Message> {
    * name. In all other cases, `onProbed` is called once.
    */
   readonly probeNow: (id: string, onProbed: OnProbed) => boolean
-  /** Removes a dead member on all nodes. */
+  /** Removes a dead member from the member tables of all nodes. */
   readonly forget: (id: string) => ForgetResult
   /** Looks for members that this node knew before its process restarted. */
   readonly contactFormerMembers: (members: ReadonlyArray<Pick<Member, "id" | "address">>) => void
@@ -147,7 +147,10 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
    * {@link BaseMachine.probeResults}.
    */
   protected abstract probeOnDemand(entry: Entry): void
-  /** Exchanges member tables with the node at an address: see {@link Joining}. */
+  /**
+   * Exchanges member tables with the node at an address, and reports the result to {@link Joining}. `query` is the
+   * state of the join through a seed, and is undefined outside a join.
+   */
   protected abstract contact(to: Address, query: SeedQuery | undefined): void
 
   get probeTime(): number {

@@ -161,9 +161,9 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   spread(entry: Entry, update: MemberUpdate, encoded?: Uint8Array): void {
     // After a restart, this node reloads its old table. Do not gossip these entries, because other members know them.
     if (this.state.isRestoring && entry !== this.state.self) return
-    // Do not gossip the departure of a member that this node has never seen alive, unless the update has arrived as
-    // gossip. A joining node gets all earlier departures in its first sync, and the nodes that knew these members have
-    // already spread them.
+    // Do not gossip the departure of a member that this node has never seen alive. A joining node gets all earlier
+    // departures in its first sync, and other nodes have already spread them. The exception is an update that has
+    // itself arrived as gossip, in which case `encoded` is set.
     if (entry.isGone && entry.state.profile === undefined && encoded === undefined) return
     this.#gossip.add(entry, update, encoded)
   }
@@ -280,8 +280,9 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     this.rules.names.onNoAnswer(entry)
     this.probeResults.complete(entry, false)
     if (!this.#isAwake || entry.isGone || !this.state.isUnconfirmed(entry)) return
-    // Declare the member dead without waiting for the suspicion timeout. The other nodes have removed it from their
-    // tables while this computer was asleep, so none of them can confirm a suspicion.
+    // The member has not answered since this computer's long sleep, although the network works. Declare it dead without
+    // waiting for the suspicion timeout. The other nodes have removed it from their tables while this computer was
+    // asleep, so none of them can confirm a suspicion.
     this.rules.declareDead(entry)
   }
 

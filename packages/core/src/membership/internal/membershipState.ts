@@ -41,7 +41,8 @@ export interface Handlers {
   readonly onForgotten: (entry: Entry) => void
   /**
    * Called when a member's `isLocallySuspected` flag has changed, which says that the member does not answer this node.
-   * Also called when a departed member has lost the reservation of its name (see `table/nameConflicts.ts`).
+   * Also called when a departed member releases its name, which it had kept from members at other addresses (see
+   * `table/nameConflicts.ts`).
    */
   readonly onReachabilityChange: () => void
   /** Called when an update arrived that does not change the table. Such an update can confirm a suspicion. */
@@ -55,7 +56,9 @@ export interface Handlers {
    * that left in the meantime.
    */
   readonly onSleep: (millis: number) => void
-  /** Changes an update before it enters the table. */
+  /**
+   * Lets the protocol replace an update before it enters the table. For example, Swim can turn `Dead` into `Suspect`.
+   */
   readonly interpret: (update: MemberUpdate, source: Source, entry: Entry | undefined) => MemberUpdate
   /** Checks whether a member is running. */
   readonly probe: (entry: Entry) => void
@@ -105,7 +108,10 @@ export class MembershipState {
   phase: Phase = "running"
   /** Metadata that this node announces, or will announce when it joins again. */
   metadata: Uint8Array
-  /** Whether events are suppressed, because subscribers already received them before a restart. */
+  /**
+   * True while a restarted state machine reloads its member table. It publishes no events then, because subscribers
+   * already know these members.
+   */
   isRestoring = false
   readonly #onEvent: (event: MembershipEvent) => void
   readonly #handlers: Handlers
@@ -136,8 +142,8 @@ export class MembershipState {
     this.#handlers = handlers
     this.#lastStepAt = context.now
     this.table = new MemberTable(settings.maxMembers, evict)
-    // The first incarnation is the Unix time, but it is higher than the incarnation before a restart. It is also at
-    // least 1, because under `TestClock` the time starts at 0, which is not a valid incarnation.
+    // The first incarnation is the Unix time, raised if necessary above the incarnation from before a restart. It is
+    // also at least 1, because under `TestClock` the time starts at 0, which is not a valid incarnation.
     const incarnation = Math.max(Math.floor(context.wallClock), (saved?.self.incarnation ?? 0) + 1)
     const change = this.table.apply(this.alive(incarnation), context.now)
     if (change === undefined || typeof change === "string") {

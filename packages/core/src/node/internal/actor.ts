@@ -18,7 +18,10 @@ import { type Command, Slot } from "./slot.ts"
 export type Mail =
   | Command
   | { readonly _tag: "Datagram"; readonly from: Address; readonly payload: Uint8Array }
-  /** A frame or a streamed message that has arrived on a connection. The size is in bytes. */
+  /**
+   * Data that has arrived on a connection: either the content of a datagram, or a one-way message that a protocol has
+   * sent with `stream`. The size is in bytes.
+   */
   | { readonly _tag: "Record"; readonly size: number; readonly callback: () => void }
   /** The start of a protocol, a request from a peer, the result of a lookup, or an event of a connection. */
   | { readonly _tag: "Callback"; readonly callback: () => void }
@@ -65,8 +68,11 @@ const clockTolerance = 60_000
 const timersPerTurn = 4096
 
 /**
- * While the send queue is not empty, the `backlog` of each protocol shrinks by this many messages per turn. So a
- * protocol that has reached its limit may still send this many. That is a part of `sendsPerTurn` in `sendQueue.ts`.
+ * Each protocol has a `backlog`, which estimates how many of its messages wait in the send queue. When the backlog of a
+ * non-essential protocol reaches a quarter of `sendCapacity`, the node drops the protocol's further messages.
+ *
+ * In each turn, the node lowers every backlog by `sharePerTurn`, or to 0 if the queue is empty. A protocol at its limit
+ * can therefore still send 4 messages per turn, while the queue sends up to 16 datagrams per turn in total.
  */
 const sharePerTurn = 4
 
@@ -74,13 +80,16 @@ export class Actor implements Host {
   readonly options: Options
   readonly link: Link
   readonly timers = new Timers<() => void>()
-  /** The latest change for each live member. These changes are replayed to state machines that start later. */
+  /**
+   * The latest change for each live member. A state machine that starts later gets these changes, so that it learns of
+   * the current members.
+   */
   readonly liveMembers = new Map<string, MemberChange>()
   /** The time of the current step. */
   now: number
   /** The slot of the membership protocol, while it runs or waits for a restart. */
   membership: Slot | undefined
-  /** The slot of the link layer's own messages. */
+  /** The slot of the link layer's own protocol, which tests whether datagrams reach each peer. */
   readonly #linkSlot: Slot
   #slots: ReadonlyArray<Slot> = []
   /** Actions that run after the current step, and the index of the next one. */
@@ -151,7 +160,9 @@ export class Actor implements Host {
     this.endStep()
   }
 
-  /** Lets the protocols send further messages, because the send queue has sent some or all of its datagrams. */
+  /**
+   * Lowers each protocol's count of queued messages (see `sharePerTurn`), so that it may send more. Runs in each turn.
+   */
   reduceBacklogs(isQueueEmpty: boolean): void {
     for (const slot of this.#slots) slot.backlog = isQueueEmpty ? 0 : Math.max(0, slot.backlog - sharePerTurn)
   }
@@ -186,8 +197,8 @@ export class Actor implements Host {
   /** Tells all protocols that a member has changed. Call it only within a step. */
   updateMember(change: MemberChange): void {
     const { address, id, status } = change
-    // If a live member is forgotten, report it as dead first. This happens when the membership protocol restarts
-    // without its state.
+    // `Forgotten` means that the member's entry was removed from the member table. If that member still counts as live
+    // here, report it as dead first. This happens when the membership protocol restarts without its state.
     if (status === "Forgotten" && this.liveMembers.has(id)) this.updateMember({ ...change, status: "Dead" })
     if (status === "Forgotten") this.link.forgetContact(id)
     if (status === "Alive") {
@@ -209,8 +220,10 @@ export class Actor implements Host {
   }
 
   /**
-   * Runs the deferred actions. An action can defer further ones. An action that ends a protocol calls this function
-   * again, so the position in the list is a field.
+   * Runs the deferred actions. An action can defer further ones.
+   *
+   * An action that ends a protocol calls this function recursively. The inner call must continue with the next action
+   * instead of starting again, so the position in the list is kept in a field and not in a local variable.
    */
   endStep(): void {
     if (this.#deferred.length === 0) return
@@ -228,8 +241,9 @@ export class Actor implements Host {
   }
 
   readonly piggyback = (room: number, to: Address): ReadonlyArray<Uint8Array> => {
-    // Add only the membership protocol's updates for an address without a known member. Such an address may be forged,
-    // and must not get more bytes than it has sent.
+    // If no member is known at the address, let only the membership protocol add messages. Such an address may be
+    // forged, so it must not get more bytes than it has sent. The membership protocol keeps to that itself, because it
+    // has nothing to add for an address that it does not know.
     if (this.link.isStranger(to)) return this.membership?.piggyback(room, to) ?? none
     let messages: ReadonlyArray<Uint8Array> | undefined
     let left = room

@@ -12,14 +12,14 @@ export const reachOf = ({ address, reach }: Transport["Service"]) =>
   reach ?? (isLoopback(address) ? "loopback" : "network")
 
 /**
- * Fails if anyone on the network could control the node, because it has neither a cluster key nor TLS. Only warns if
- * the node may start without them, but the operator probably meant to set a key.
+ * Fails if anyone on the network could control the node, because it has neither a cluster key nor TLS. If the node may
+ * start without that protection, but the operator probably meant to set a key, it logs a warning instead.
  */
 export const checkProtection = Effect.fnUntraced(function*(options: {
   readonly insecure: boolean
   /**
-   * Whether the options come from `Config`. It reads an empty secret as a missing one, so the key may be missing by
-   * accident.
+   * Whether the options come from `Config`. `Config` treats an empty secret as a missing one, so the key may be missing
+   * by accident.
    */
   readonly isFromConfig: boolean
 }) {

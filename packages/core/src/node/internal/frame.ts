@@ -11,8 +11,9 @@
  *
  * The destination is a hash of the cluster's name and the recipient. The recipient is a member's name, or any node. If
  * another node now has the address of that member, it drops the frame. This check keeps two clusters with the same name
- * from merging when an address moves from one cluster to the other. In an answer to a member, the recipient is the
- * member's address instead, because the known name may be outdated.
+ * from merging when an address moves from one cluster to the other. When a node answers a member, it uses the member's
+ * address as the recipient instead. The message may have come from a new node at that address, whose name is not known
+ * yet.
  *
  * The sender is a hash of the name and the advertised address of the node that has sent a datagram. If the cluster has
  * a key, this field is authenticated with the rest of the frame, whereas the source address of a datagram is not.
@@ -39,7 +40,7 @@ export const headerSize = 10
  *   undecodable messages;
  * - `ForeignVersion`: the frame has a protocol version that this release cannot read;
  * - `ForeignCluster`: the handshake belongs to another cluster;
- * - `Misdirected`: the frame is for another node of any cluster, which had this address before;
+ * - `Misdirected`: the frame is meant for another node, of this or another cluster, that had this address before;
  * - `UndecodableMessage`: the message does not match its schema.
  */
 export type DropReason = "Malformed" | "ForeignVersion" | "ForeignCluster" | "Misdirected" | "UndecodableMessage"

@@ -20,9 +20,12 @@ import type { Mailbox } from "./mailbox.ts"
 const lookupTimeout = "10 seconds"
 
 /**
- * While this many inputs wait in the mailbox, a connection reads its next streamed message only when the node has
- * reached the previous one. This back-pressure slows down the senders of a flood, so that a probe waits behind only a
- * few messages.
+ * Limits how far connections read ahead of the node. It applies to the one-way messages that protocols send over
+ * connections with `stream`.
+ *
+ * If the mailbox already has this many inputs when such a message arrives, its connection stops reading until the node
+ * has taken the message from the mailbox. This back-pressure slows down the senders of a flood, so that a probe waits
+ * behind only a few messages.
  */
 const maxReadAhead = 32
 

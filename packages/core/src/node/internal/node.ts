@@ -87,8 +87,9 @@ export const defaults = {
 const logCapacity = 256
 
 /**
- * Maximum number of datagrams that the node handles before other fibers run. The same limit applies to commands. A
- * subscriber decodes about 60 messages before it yields, so a higher limit could overflow its buffer.
+ * Maximum number of datagrams that the node handles before other fibers run. The same limit applies to commands.
+ * Between two turns, the fiber of a subscriber decodes only about 60 messages. With a higher limit, the node could
+ * deliver messages faster than that, and overflow the subscriber's buffer.
  */
 const mailPerTurn = 32
 
@@ -102,8 +103,9 @@ const mailPerTurn = 32
 const timePerTurn = 4
 
 /**
- * `timePerTurn` does not apply to the first this many bytes of messages from datagrams and connections. A process that
- * lacks CPU time would otherwise handle only one datagram per turn, answer probes too late, and never catch up.
+ * In each turn, the node may handle this many bytes from datagrams and connections even if `timePerTurn` has passed. A
+ * process that lacks CPU time would otherwise handle only one datagram per turn, answer probes too late, and never
+ * catch up.
  */
 const bytesPerTurn = 64 * 1024
 
@@ -531,9 +533,9 @@ const listen = (transport: Transport["Service"], { actor, counters, mailbox, war
     if (!mailbox.offer({ _tag: "Datagram", from, payload })) counters.drop("MailboxFull")
   }, (reason, text, unsureFrom) => {
     counters.drop(reason)
-    // The transport passes `unsureFrom` if the bytes may come from a port scan. Do not warn then, unless a member has
-    // that address. A real peer with a wrong setting still causes a warning, because it also opens a connection, whose
-    // first bytes identify it.
+    // The transport passes `unsureFrom` if the bytes may come from a port scan. That value is the address of their
+    // sender. Do not warn in this case, unless a member has the address. A real peer with a wrong setting still causes
+    // a warning, because it also opens a connection, whose first bytes identify it.
     if (unsureFrom !== undefined && actor.directory?.nameAt(unsureFrom, false) === undefined) return
     warn(reason, text, refusalDiagnoses.get(reason))
   })

@@ -1,6 +1,6 @@
 /**
  * Tracks the active problems of a node, for its status document. A problem is a logged warning whose cause still
- * exists, so both have the same text.
+ * exists. By default, the problem shows the text of that warning.
  *
  * The text of a warning states the cause in its first sentence, and the remedy in the rest.
  */
@@ -79,8 +79,9 @@ export class Problems {
     }
     const key = `${about} ${nodes.join(" ")}`
     const before = entries.get(key)
-    // A warning after a long pause starts a new problem. If the problem must recur for some time (`gracePeriod`), a
-    // shorter pause is enough, so that two unrelated failures do not count as one long failure.
+    // A warning after a long pause starts a new problem. For a problem with a `gracePeriod`, a shorter pause already
+    // starts a new one. Otherwise two unrelated failures could count as one failure that has outlasted the grace
+    // period.
     const maxPause = diagnosis.gracePeriod === undefined ? maxSilence : minSilence
     const times = before === undefined || now - before.lastAt >= maxPause
       ? { firstAt: now, longestPause: 0 }

@@ -100,7 +100,7 @@ export class Slot implements Endpoint {
     return this.guard(this.context, () => action(this.#enter()))
   }
 
-  /** Returns the state machine, and tells it when the step starts and ends. */
+  /** Returns the state machine. On its first use in a step, calls `onStepStart`, and defers the call of `onStepEnd`. */
   #enter(): KernelMachine {
     const machine = this.machine!
     if (this.#isInStep) return machine
@@ -185,8 +185,10 @@ export class Slot implements Endpoint {
   // ---------------------------------------------------------------------------
 
   /**
-   * Makes the next state machine, and passes it the state that `saveState` of the old one returns. If that throws after a
-   * first defect, tries again with `saveState(true)`, which returns only the state that must survive.
+   * Makes the next state machine, and passes it the state that `saveState` of the old one returns.
+   *
+   * After the first defect in a row, it asks for the whole state with `saveState(false)`. If that attempt throws, or
+   * after further defects, it uses `saveState(true)`, which returns only the state that must survive.
    */
   make(): void {
     const { machine, protocol } = this
@@ -209,7 +211,7 @@ export class Slot implements Endpoint {
     }
   }
 
-  /** Starts the protocol, unless a restart or a call from another protocol has come first. */
+  /** Starts the protocol, unless a restart or a call from another protocol has already started it. */
   startOnce(): void {
     if (!this.isStarted) this.#start()
   }

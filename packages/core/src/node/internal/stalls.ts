@@ -1,6 +1,7 @@
 /**
  * Detects stalls of the event loop by measuring how late the node's next timer fires. It uses only the timers that the
- * node sets anyway. So a stall can be longer than measured, by at most the time between two timers.
+ * node sets anyway. The part of a stall before the timer is due goes unnoticed, so a stall can be longer than measured,
+ * by at most the time between two timers.
  */
 import { PauseDetector } from "../../internal/pauseDetector.ts"
 import type { Status, Warn } from "../Status.ts"
@@ -10,7 +11,7 @@ import type { Status, Warn } from "../Status.ts"
 /** A timer must be later than this to count as a stall. */
 const tolerance = 250
 
-/** A stall of this length gets a log line and an event. */
+/** A stall of at least this length gets a log line and an event. */
 const longStall = 1000
 
 /** The node reports a problem while the stalls within the last `period` add up to at least `maxTotal`. */

@@ -1,4 +1,4 @@
-/** The schema of the status document. `Status` exports this file. */
+/** The schema of the status document. The public module `Status` re-exports these schemas. */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 
@@ -178,7 +178,7 @@ export const Document = Schema.Struct({
   stalls: Schema.Array(Schema.Struct({ at: Millis, millis: Millis })),
   /** The latest events, oldest first. */
   events: Schema.Array(Event),
-  /** The latest measurements of this node, oldest first. */
+  /** This node's latest measurements of the time that a broadcast needs to reach the members, oldest first. */
   propagation: Schema.Array(Propagation),
   /** The sections that other layers have added, by name. */
   sections: Schema.Record(Schema.String, Schema.Json),

@@ -25,7 +25,7 @@ interface Options {
 
 const remedy = "Read the stack trace in the log of this node"
 
-/** Returns the function that the node runs after each defect. A `Slot` is a protocol that runs in the node. */
+/** Returns the function that the node runs after each defect. A `Slot` wraps one running protocol. */
 export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportProblem, status }: Options) => {
   /** The position of each protocol in the retry policy. The policy starts again with each new series of defects. */
   const delays = new WeakMap<Slot, (cause: unknown) => Effect.Effect<unknown, Cause.Done<unknown>>>()

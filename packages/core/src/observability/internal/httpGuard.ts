@@ -1,4 +1,4 @@
-/** Decides which HTTP requests may see or change a cluster. `GossipHttp` exports this file. */
+/** Decides which HTTP requests may see or change a cluster. The public module `GossipHttp` re-exports the guard. */
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"

@@ -29,8 +29,8 @@ export const syncPresence = Effect.fnUntraced(
     })
 
     /**
-     * Returns whether a missing list is worth waiting for: transfers still make progress, or its owner is the member
-     * that has accepted this node into the cluster, and is alive.
+     * Returns whether a missing list is worth waiting for. That is the case while any transfer makes progress. It is
+     * also the case if the list's owner is alive, and is the member that has accepted this node into the cluster.
      */
     const isExpected = ({ isUnavailable, owner }: List) =>
       !isUnavailable &&

@@ -17,7 +17,8 @@ export class GroupIndex<G> {
   /** The slots of each group by key, sorted by owner. Neither a group nor a key is ever empty. */
   readonly #groups = new Map<G, Map<string, ReadonlyArray<Slot>>>()
   /**
-   * The group of each entry, by `entryId`. It lets `apply` find the former group without a second call of `groupOf`.
+   * The group of each entry, by the entry's owner and key. With this map, `apply` finds the former group of a changed
+   * entry without calling `groupOf` again.
    */
   readonly #placed = new Map<string, G>()
   readonly #groupOf: (slot: Slot) => G | undefined

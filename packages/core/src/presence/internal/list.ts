@@ -6,9 +6,9 @@
  * garbage collection. The _revision_ of a slot counts its changes. A copy of any age can be updated, because the slot
  * with the higher revision wins.
  *
- * The _version_ of the list counts the changes of all slots, and each slot records the version of its last change. So a
- * copy has missed no change up to its highest version exactly if the sum of its revisions equals that version. For
- * example:
+ * The _version_ of the list counts the changes of all slots, and each slot records the version of its last change. Each
+ * change raises both the version and one revision by 1. So the revisions of a complete copy add up to its highest
+ * version, and a smaller sum shows that the copy has missed a change. For example:
  *
  * ```text
  * change         slot  revision  version
@@ -46,8 +46,9 @@ export class List {
   /** Whether this node has received the whole list once. */
   isLoaded = false
   /**
-   * Whether this node cannot expect to load the list. Either the list exceeds the memory limit, or a pull has not
-   * brought it from a peer that should have it: the owner, or a peer that has completed its first sync.
+   * Whether this node cannot expect to load the list. Either the list exceeds the memory limit, or this node has asked
+   * a peer that should have the list, and has not got it. The owner should have the list, and so should every peer that
+   * has completed its first sync (the initial loading of all lists).
    */
   isUnavailable = false
   #version = 0

@@ -1,8 +1,8 @@
 /**
  * A value that changes over time, such as the number of users in a room. Many subscribers read it as a stream.
  *
- * The updates are throttled. Otherwise, if each of n users joins and follows the value, and each join wakes all
- * subscribers, the room would cost n² wake-ups. So an update that causes much work starts a _pause_, and all changes
+ * The updates are throttled. Otherwise, if n users join a room and subscribe to the value, each join would wake all
+ * subscribers, which makes about n² wake-ups. So an update that causes much work starts a _pause_, and all changes
  * during the pause lead to one further update at its end.
  */
 import * as Effect from "effect/Effect"

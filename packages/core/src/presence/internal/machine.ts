@@ -30,8 +30,8 @@ import type { PresenceTable } from "./table.ts"
 const digestInterval = 1000
 
 /**
- * Milliseconds between two digests of an idle node. A node is idle if it has seen no rumor, no change of a member and
- * no differing digest for this same time.
+ * Milliseconds between two digests of an idle node. A node is idle if, for the same number of milliseconds, it has seen
+ * no rumor, no change of a member and no differing digest.
  */
 const idleInterval = 5000
 
@@ -165,7 +165,10 @@ export class PresenceMachine implements KernelMachine<Message> {
     }
   }
 
-  /** Returns as many counts as fit into a datagram: that of the own list, and then others from a random position. */
+  /**
+   * Returns the counts of as many lists as fit into a datagram. This node's list comes first, and the other lists
+   * follow from a random position.
+   */
   #packCounts(): Uint8Array {
     const [own, ...copies] = this.#options.table.lists.values()
     const start = Math.floor(this.#context.random.nextDoubleUnsafe() * copies.length)
@@ -186,8 +189,8 @@ export class PresenceMachine implements KernelMachine<Message> {
     for (const list of lists.values()) {
       const count = counts.get(list.fingerprint)
       if (count === undefined || list === own) continue
-      // Compare with `completeUpTo`, and not with the count of the copy. A copy that has missed one change can still
-      // reach the peer's count through later changes.
+      // Compare with the version up to which the copy has no gap, and not with the count of the copy. For example, a
+      // copy with the changes 1, 3 and 4 has the same count as a peer with 1, 2 and 3, but lacks change 2.
       if (count > list.completeUpTo || !list.isLoaded) this.pulls.add(list, peer.id, count, rumorTime)
     }
     this.pulls.advance()

@@ -53,7 +53,7 @@ export class PresenceLists extends Context.Service<PresenceLists, {
   /** Keeps the protocol running until the scope closes. Only `Presence` uses it. */
   readonly open: Effect.Effect<Running, MembershipError<MetadataTooLarge> | GossipError<Ended | Broken>, Scope.Scope>
 }>()(
-  // the key appears in the compiler's messages, so it has the public name
+  // The key has the public name of this service, because it appears in the compiler's messages.
   // @effect-diagnostics-next-line deterministicKeys:off
   "@effect-gossip/core/presence/Presence/PresenceLists"
 ) {}
@@ -61,8 +61,9 @@ export class PresenceLists extends Context.Service<PresenceLists, {
 const section = "@presence"
 
 /**
- * The broadcast topic for the changes of the lists. It cannot collide with another topic: a replicated collection uses
- * the prefix followed by its name, which is never empty, and `Topic` refuses all names with this prefix.
+ * The broadcast topic for the changes of the lists. Its name is the bare prefix `oneshot:`, so it cannot collide with
+ * another topic: a replicated collection appends its name, which is never empty, and `Topic` refuses all names with
+ * this prefix.
  */
 const topic = fireAndForgetPrefix
 
@@ -88,7 +89,7 @@ const start = Effect.fnUntraced(function*(table: PresenceTable) {
     publish: (rumor) => broadcast.publishInStep(topic, rumor)
   }))
   const { machine, run, tell } = attached
-  // `TopicTaken` would be a defect here, because no other feature can use this topic.
+  // Treat the error `TopicTaken` as a defect, because no other feature can use this topic.
   yield* broadcast.subscribe(topic, {
     onRumor: ({ origin, payload }) => tell((machine) => machine.receiveRumor(origin, payload))
   }).pipe(Effect.orDie)

@@ -22,7 +22,7 @@ import { maxLists, maxNumber, type Message, type Part } from "./messages.ts"
 import { unpackSlots } from "./slot.ts"
 import type { PresenceTable } from "./table.ts"
 
-/** Upper bound for the size of a list in a request, in bytes. */
+/** Upper bound for the number of bytes that a request needs to name one list. */
 const wantedSize = 192
 
 /** Maximum number of open requests. Each peer has at most one. */
@@ -109,8 +109,8 @@ export class Pulls {
   /** Returns whether the first loading of any list has made progress in the last `millis` milliseconds. */
   hasProgressed(millis: number): boolean {
     const since = this.#context.now - millis
-    // It also counts as progress if bytes still arrive from a peer with an older open request, because one response can
-    // take minutes on a slow link.
+    // It also counts as progress if bytes still arrive from a peer whose open request was sent before that period,
+    // because one response can take minutes on a slow link.
     return this.#progressAt > since
       || [...this.#busy.values()].some(({ peer, sentAt }) => sentAt < since && this.#context.isHeardSince(peer, since))
   }
@@ -132,7 +132,8 @@ export class Pulls {
     // sooner.
     const pulls = [...this.#pulls.values()]
     const start = pulls.length > 1 ? Math.floor(this.#context.random.nextDoubleUnsafe() * pulls.length) : 0
-    // Begin with the pulls whose source is in the zone of this node, because the first request covers all due lists.
+    // Begin with the pulls whose source is in the zone of this node. The first request asks its peer for all due lists,
+    // so that peer should be in the same zone.
     for (
       const pull of [...pulls.slice(start), ...pulls.slice(0, start)].sort((a, b) => zoneDistance(a) - zoneDistance(b))
     ) {
@@ -175,8 +176,8 @@ export class Pulls {
       if (!canGoOn) this.#pulls.delete(pull.list)
       return
     }
-    // Add all other due pulls to the request, even those that have reached `maxAsked`. Otherwise, nodes that start
-    // together would each connect to every owner.
+    // Add all other due pulls to the request, even those that have already asked `maxAsked` peers. Those pulls could
+    // otherwise ask only their owners, and nodes that start together would each connect to every owner.
     const due = [...this.#pulls.values()].filter(({ asked, dueAt }) => dueAt <= now && !asked.has(peer.id))
     const chosen = due.slice(0, Math.min(maxLists, Math.floor(maxRequestSize / wantedSize)))
     this.#request(peer, chosen.map((pull) => ({ pull, after: pull.list.completeUpTo })))

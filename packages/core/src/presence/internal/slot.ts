@@ -16,7 +16,7 @@ import { sha256 } from "@noble/hashes/sha2.js"
 import { attempt, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
 
 export interface Content {
-  /** See {@link serviceId}. */
+  /** Identifies the presence service of the entry, by the first 6 bytes of a hash of its name. */
   readonly service: string
   readonly key: string
   readonly value: string
@@ -61,7 +61,10 @@ const readSlot = (reader: Reader, owner: string, before: Slot | undefined): Slot
   value: toText(reader.bytes())
 })
 
-/** Packs the slots from `start` on, as many as fit. Only a single slot can exceed `maxSize` bytes. */
+/**
+ * Packs as many slots as fit into `maxSize` bytes, from the index `start` on. The first slot is always packed, even if
+ * it is larger.
+ */
 export const packSlots = (
   slots: ReadonlyArray<Slot>,
   maxSize: number,
@@ -86,7 +89,10 @@ export const unpackSlots = ({ owner }: ListName, bytes: Uint8Array): Array<Slot>
     return slots
   })
 
-/** Packs slots of this node into rumors. Only a single slot can exceed `maxSize` bytes. */
+/**
+ * Packs slots of this node into rumors of at most `maxSize` bytes of slots each. A slot that is larger gets a rumor of
+ * its own.
+ */
 export function* packRumors(list: ListName, slots: ReadonlyArray<Slot>, maxSize: number): Generator<Uint8Array> {
   for (let start = 0; start < slots.length;) {
     const { bytes, count } = packSlots(slots, maxSize, start)

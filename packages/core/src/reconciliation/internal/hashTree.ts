@@ -54,7 +54,7 @@ export class HashTree {
   /** The first slot of each leaf, or -1. */
   #heads = new Int32Array(1).fill(none)
 
-  /** @param slots returns the arrays of the items. It is a function, because their owner replaces them to grow them */
+  /** @param slots returns the arrays of the items. It is a function, because the arrays are replaced when they grow */
   constructor(slots: () => Slots) {
     this.#slots = slots
   }

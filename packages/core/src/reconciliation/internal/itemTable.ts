@@ -1,5 +1,6 @@
 /**
- * A hash table that finds the slot of an item. An _item_ is a 64-bit hash of an entry, in the halves `high` and `low`.
+ * A hash table that finds the slot of an item. An _item_ is a 64-bit hash of an entry, stored as the two 32-bit halves
+ * `high` and `low`. Its _slot_ is its index in the arrays that store the items.
  */
 import { mixWords } from "../../internal/hash.ts"
 
@@ -25,7 +26,7 @@ export class ItemTable {
   #table = new Int32Array(1 << minBits).fill(none)
   #size = 0
 
-  /** @param slots returns the arrays of the items. It is a function, because their owner replaces them to grow them */
+  /** @param slots returns the arrays of the items. It is a function, because the arrays are replaced when they grow */
   constructor(slots: () => Slots, salt: number) {
     this.#salt = salt
     this.#slots = slots

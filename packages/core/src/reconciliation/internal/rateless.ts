@@ -13,9 +13,9 @@
  *                                <-   CodedSymbols from 9, and the changes since the last response
  * ```
  *
- * Both sets may change between two responses. Each response contains the latest changes to the peer's set. This node
- * can then correct the symbols that it received before these changes, because it can add an item to a symbol, or remove
- * it, with one XOR.
+ * Both sets may change between two responses, which makes the symbols received so far outdated. So each response lists
+ * the latest changes to the peer's set, and this node corrects the earlier symbols. One XOR adds an item to a symbol,
+ * or removes it.
  */
 import { type ItemIndex, logCapacity } from "../itemIndex.ts"
 import { forEachItem } from "../items.ts"
@@ -38,9 +38,10 @@ import { SymbolDecoder } from "./symbolDecoder.ts"
 const symbolsPerItem = 1.2
 
 /**
- * Chooses how many symbols the next request asks for. The first row applies whose `found` is above the fraction of the
- * differences that are decoded so far. Its `share` is the batch size relative to the number of symbols received. For
- * example, with 1000 symbols received and 20% of the differences decoded, the next batch has at least 60 symbols.
+ * Chooses how many symbols the next request asks for, depending on the fraction of the differences that are decoded so
+ * far. A row applies while that fraction is below `found`. The request then asks for at least `share` times the number
+ * of symbols received. For example, with 1000 symbols received and 20% of the differences decoded, the second row
+ * applies, and the next batch has at least 60 symbols.
  *
  * At first many symbols are missing, so batches are large. Near the end batches are small, so that the peer sends few
  * unnecessary symbols.
@@ -155,7 +156,8 @@ export class Rateless<Key> implements Comparison {
   /** Returns whether there are almost certainly too many differences to decode. */
   #isHopeless(): boolean {
     const { estimate, found, size } = this.#decoder
-    // also limit `found`: it grows with each change that the peer reports, and an attacker can report many changes
+    // Also limit the number of decoded items. It grows with each change that the peer reports, and an attacker can
+    // report many changes.
     return found.size > this.#maxSymbols ||
       (size >= 64 && symbolsPerItem * estimate * (1 - 3 * Math.sqrt(2 / size)) > this.#maxSymbols)
   }

@@ -91,10 +91,13 @@ export class SymbolDecoder {
   }
 
   /**
-   * Estimates the number of differences from the counts in the symbols. A difference counts as 1 or -1, and the count
-   * in the first symbol is the sum s of all differences. Each difference belongs to the symbol at index i with a
-   * probability of ρ. So the count in this symbol has a mean of ρs, and each difference adds ρ(1 - ρ) to its variance.
-   * The relative standard deviation of the estimate from m symbols is √(2/m).
+   * Estimates the number of differences from the variance of the symbols' counts. Each difference adds 1 or -1 to the
+   * count of each symbol to which it belongs. All differences belong to the first symbol, whose count is called s here.
+   *
+   * A difference belongs to a later symbol with a known probability ρ. So the count of that symbol has the mean ρs, and
+   * the variance dρ(1 - ρ), where d is the number of differences. Each symbol thus gives an estimate of d: its squared
+   * deviation from ρs, divided by ρ(1 - ρ). The average of m such estimates has a relative standard deviation of
+   * √(2/m).
    */
   get estimate(): number {
     return Math.max(this.size < 2 ? 0 : this.#squares / (this.size - 1), Math.abs(this.#first), this.found.size)

@@ -8,7 +8,7 @@ import type { Message } from "./messages.ts"
 import type { CopyState, Refusal, ReplicaEvent } from "./model.ts"
 import type { Settings } from "./settings.ts"
 
-/** Chooses peers: see `PeerSelection`. */
+/** Chooses the peers with which this node compares its data. The service `PeerSelection` creates it. */
 export interface Selector {
   readonly next: (count: number) => ReadonlyArray<Peer>
   readonly acceptsAnyPeer?: boolean
@@ -37,7 +37,7 @@ export interface Options extends Settings {
 /** Age in milliseconds at which a tombstone is removed. */
 const maxTombstoneAge = 60_000
 
-/** Maximum number of different refusals that the node reports after a step. */
+/** Maximum number of `Refused` events after one step. There is one for each collection, reason and node. */
 const maxRefusals = 64
 
 export class ReplicaContext {

@@ -36,8 +36,8 @@ import { CopyStates } from "./sync/copyStates.ts"
 import { Exchanges } from "./sync/exchanges.ts"
 
 /**
- * A node whose clock is behind corrects the times of its writes only if it notices the error within this many
- * milliseconds of starting.
+ * If a node's clock is behind, the node corrects the times of its writes, but only if it notices the error within this
+ * many milliseconds of starting.
  */
 const maxCorrectedAge = 60_000
 
@@ -65,7 +65,8 @@ export interface SavedState {
   /** The handle that was last opened under each name. Closed handles are included. */
   readonly handles: ReadonlyMap<string, CollectionHandle>
   /**
-   * Whether the handles keep their entries. They lose them after a repeated defect, because an entry may be its cause.
+   * Whether the handles keep their entries. After a repeated defect, the entries are discarded, because one of them may
+   * be the cause of the defect.
    */
   readonly hasEntries: boolean
 }
@@ -128,8 +129,8 @@ export class ReplicaMachine implements KernelMachine<Message> {
   // ---------------------------------------------------------------------------
 
   /**
-   * Opens the collection of a handle, for the first time or after a restart. Many entries take several steps: call this
-   * function again while it returns `Restoring`.
+   * Opens the collection of a handle, for the first time or after a restart. Restoring a large collection takes several
+   * steps: call this function again while it returns `Restoring`.
    */
   open(handle: CollectionHandle, options: OpenOptions): OpenResult {
     const { inherited, isClosed, name } = handle
@@ -349,8 +350,9 @@ export class ReplicaMachine implements KernelMachine<Message> {
   /** Writes this node's entries again with corrected times, after its clock was found to be wrong. */
   #rewriteTimestamps(): void {
     const { clock, clock: { members: { latest, own, setBack }, now } } = this.#context
-    // The clock may have been corrected in the meantime. If it is unknown how far off the clock was, assume that the
-    // last write happened just now.
+    // Find out how far the clock was ahead. If the wall clock is still wrong, that is its difference from the members'
+    // time. If it has been corrected already, use the amount by which it was set back. If that is unknown too, assume
+    // that the last write happened just now.
     const ahead = own === latest ? setBack ?? clock.last.millis - now : own - latest
     let last = atMillis(now)
     for (const { collection, stability } of this.#drivers.values()) {

@@ -75,7 +75,7 @@ export class Members {
    *
    * Two different names do not prove that. A member can restart under a new name, with the same store and the same
    * wrong clock, and after a crash its former name stays live for some time. So each of the two members must have sent
-   * a message after the other one has appeared.
+   * a message after the other one has appeared, which shows that both were running at the same time.
    */
   areIndependent(first: string, second: string): boolean {
     const a = this.#live.get(first)

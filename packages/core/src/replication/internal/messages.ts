@@ -3,7 +3,7 @@
  *
  * A *collection* is a replicated map or CRDT. Two nodes compare a collection in a *session*. The node that answers in a
  * session is the *responder*, and it stores nothing between two requests. A node runs a *first sync* to load a
- * collection that it has just opened, and a *hand-over* to give its data to another member before it leaves.
+ * collection that it has just opened, and a *handoff* to give its data to another member before it leaves.
  *
  * `collection/encoding.ts` and `versions/versionVector.ts` define the formats of the fields that contain packed bytes.
  *
@@ -42,7 +42,10 @@ const Summaries = Schema.Uint8Array.check(
 /** A packed version vector. */
 const Versions = Schema.Uint8Array
 
-/** The hash of the whole version vector. Present if `versions` omits rows: see `versions/partialVersions.ts`. */
+/**
+ * The hash of the whole version vector. Present if `versions` is partial: it omits rows that the receiver can take from
+ * its own vector (`versions/partialVersions.ts`).
+ */
 const VersionsHash = Schema.optionalKey(Uint32)
 
 // -----------------------------------------------------------------------------
@@ -82,11 +85,11 @@ export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
   watermark: Schema.optionalKey(Time).pipe(fieldId(3)),
   /** A number that changes when the responder opens the collection again. */
   instance: Uint32.pipe(fieldId(4)),
-  /** Number of times that the responder has collected tombstones. */
+  /** Number of times that the responder has removed old tombstones. */
   collected: Uint32.pipe(fieldId(5)),
   /** Number of entries from peers that the responder has refused. */
   refused: Uint32.pipe(fieldId(6)),
-  /** Number of entries from peers that the responder has postponed to a later session. */
+  /** Number of entries from peers that the responder has left for a later session, because they may be deleted. */
   postponed: Uint32.pipe(fieldId(7)),
   /** Number of requested entries that the responder no longer had. */
   missed: Uint32.pipe(fieldId(8)),
@@ -155,7 +158,10 @@ export const CopyState = Schema.Struct({
   digest: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(4))
 })
 
-/** Asks for the state of one collection in a datagram, so that a first sync connects only where the copies differ. */
+/**
+ * Asks for the state of one collection in a datagram, so that a first sync needs no connection to the members whose
+ * copies are equal to its own.
+ */
 export const ReplicaStateQuery = Schema.TaggedStruct("ReplicaStateQuery", {
   collection: CollectionName.pipe(fieldId(1))
 })
@@ -166,7 +172,7 @@ export const ReplicaStateReply = Schema.TaggedStruct("ReplicaStateReply", {
   state: CopyState.pipe(fieldId(2))
 })
 
-/** Asks for the states of collections, for a first sync or a hand-over. */
+/** Asks for the states of collections, for a first sync or a handoff. */
 export const ReplicaStatesRequest = Schema.TaggedStruct("ReplicaStatesRequest", {
   collections: Schema.Array(CollectionName).check(Schema.isMaxLength(maxCopies)).pipe(fieldId(1))
 })

@@ -82,9 +82,12 @@ export const defaultLimits: CollectionLimits = {
   maxBytes: 256 * kibibyte * kibibyte
 }
 
-/** The state of a node's copy of a collection: see `sync/copyStates.ts`. */
+/**
+ * The state of a node's copy of a collection: whether it is absent, syncing or synced, and a digest of its entries.
+ * Members ask each other for this state (`sync/copyStates.ts`).
+ */
 export type CopyState = typeof CopyStateSchema.Type & {
-  /** Whether this node's copy had the same digest when the answer arrived. */
+  /** In the state of a peer's copy: whether this node's copy had the same digest when the peer's answer arrived. */
   readonly isEqual?: boolean
 }
 
@@ -197,7 +200,7 @@ export type ReplicaEvent =
     readonly _tag: "Refused"
     readonly collection: string
     readonly reason: Refusal
-    /** The node that wrote the entry, or the sender if that is unknown. */
+    /** The node that wrote the entry. If the writer is unknown, the node that sent the entry. */
     readonly node: string
     readonly count: number
     /** Number of milliseconds by which the refused write is ahead of this node's clock. Only used for `ClockAhead`. */

@@ -311,13 +311,13 @@ interface CollectionParts {
   /** Fails when the application closes the collection. */
   readonly closed: Deferred.Deferred<never, ReplicationError<CollectionClosed>>
   /**
-   * Whether the node has begun to hand its data over to another member. Writes then fail, because the hand-over could
+   * Whether the node has begun to hand its data over to another member. Writes then fail, because the handoff could
    * miss them.
    */
   isClosing: boolean
   /**
-   * Whether a published rumor may still be unsent. The node sends it at the end of its current turn of the event
-   * loop.
+   * Whether a published rumor may still be unsent. The node sends rumors at the end of its current *turn*, in which it
+   * runs a limited number of steps.
    */
   hasPublished: boolean
   /** Number of changes since the collection was opened, for the status document. */
@@ -331,8 +331,8 @@ const open = Effect.fn("Replica.open")(function*(parts: NodeParts, given: string
   const { broadcast, clock, collections, counts, fork, localCopies, machine, node, nodeStore, run, runStep } = parts
   const { measure, storeMembers, tell } = parts
   const { name } = yield* decode(Names, { name: given })
-  // Use a fire-and-forget topic, for which broadcast repairs no losses. Replicas compare their entries
-  // themselves, so with both kinds of repair a new replica would get each recent write twice.
+  // Use a fire-and-forget topic, for which broadcast repairs no losses. Replication repairs losses itself by comparing
+  // entries. If broadcast repaired them too, a new node would get each recent write twice.
   const topic = `${fireAndForgetPrefix}${name}`
   const store = options.store ?? nodeStore
   const isReady = yield* Latch.make(false)
@@ -520,9 +520,10 @@ const makeWrite = ({ node, run }: NodeParts, collection: CollectionParts) => {
   ): Effect.fn.Return<Version | "Outdated" | undefined, E | WriteError> {
     if (collection.isClosing) return yield* fail(new CollectionClosed({ collection: name }))
     const result = yield* run<WriteResult>((_, complete) => action(complete))
-    // This fiber resumes while the node's turn of the event loop is still running, so its next write can run in the
-    // same turn. The node limits the number of writes in a turn. Yield in two cases: if the node must first send a
-    // rumor, and if one step can resume many callers, as a finished commit does.
+    // This fiber resumes before the node has ended its current turn, so the caller's next write can run in the same
+    // turn. That is safe, because the node limits the number of writes in a turn. But yield if a rumor waits to be sent
+    // at the end of the turn. Also yield if one step can resume many callers, as the end of a commit to a durable store
+    // does.
     if (collection.hasPublished || store.isDurable || result._tag !== "Written") {
       collection.hasPublished = false
       yield* Effect.yieldNow

@@ -23,7 +23,7 @@ export const lostCall = (member: string, problem: string): SocketCloseError =>
 interface Session {
   readonly connection: KernelConnection
   readonly parser: RpcSerialization.Parser
-  /** Maps the id of each sent request to the id of its client, until the request ends. */
+  /** Maps the id of each open request to the id of the `RpcClient` that has sent it. */
   readonly requests: Map<string | number, number>
 }
 

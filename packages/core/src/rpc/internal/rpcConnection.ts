@@ -13,5 +13,8 @@ export const encode = (parser: Parser, message: FromClientEncoded | FromServerEn
   return typeof encoded === "string" ? toUtf8(encoded) : encoded
 }
 
-/** Returns the purpose of an endpoint's connections. A node uses this string to pass a connection to its server. */
+/**
+ * Returns the "purpose" that a connection to this RPC endpoint names in its handshake. The receiving node uses the
+ * purpose to pass the connection to the right RPC server.
+ */
 export const purposeOf = (endpoint: string): string => `rpc:${endpoint}`

@@ -20,7 +20,9 @@ export const callerHeader = "gossip-caller"
 interface Client {
   readonly connection: KernelConnection
   readonly parser: RpcSerialization.Parser
-  /** The ids of the calls with `discard` whose handlers have not started yet. */
+  /**
+   * The ids of the calls with the option `discard` (the caller wants no result) whose handlers have not started yet.
+   */
   readonly unstarted: Set<string | number>
 }
 
@@ -38,8 +40,8 @@ type IsStream = (tag: string) => boolean
 const route = (id: number, { unstarted }: Client, message: FromClientEncoded, isStream: IsStream): number => {
   if (message._tag === "Interrupt") return unstarted.has(message.requestId) ? discardId(id) : id
   if (message._tag !== "Request" || message.discard !== true || message.isNotification === true) return id
-  // A stream keeps the normal id, so that it ends with its connection. An infinite stream without a reader would
-  // otherwise use the processor for ever.
+  // Run a streaming RPC under the client's normal id even with `discard`, so that it ends with its connection. An
+  // infinite stream without a reader would otherwise use the processor for ever.
   if (isStream(message.tag)) return id
   // Do not track a request with an invalid id. Effect sends no `Exit` for it, so it would stay in `unstarted` for ever.
   if (typeof message.id !== "string" && typeof message.id !== "number") return id
@@ -84,7 +86,8 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
       clients.delete(id)
       yield* Queue.offer(disconnects, id)
       for (const requestId of unstarted) yield* onRequest(discardId(id), { _tag: "Interrupt", requestId })
-      // Send `Eof` for the second id, so that Effect's server forgets that id when its last handler has ended.
+      // Send `Eof` (no more requests) for the client's `discardId`, so that Effect's server forgets that id when its
+      // last handler has ended.
       yield* onRequest(discardId(id), constEof)
     })
 
@@ -93,7 +96,7 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
       const client: Client = { connection, parser: serialization.makeUnsafe(), unstarted: new Set() }
       clients.set(id, client)
       return {
-        // The server never closes a connection as idle, because only the client knows whether it still needs it.
+        // The server never closes an idle connection, because only the client knows whether more calls will follow.
         isBusy: constTrue,
         onData: (bytes) => receive(id, client, bytes),
         onEnd: () => disconnect(id, client)

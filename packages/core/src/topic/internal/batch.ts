@@ -1,10 +1,10 @@
 /**
- * The encoding of a _batch_, which is the payload of a topic's rumor: a header, and then its messages. A batch without
- * messages only tells its number.
+ * The encoding of a _batch_, which is the payload of a topic's rumor: a header, and then its messages. A batch may have
+ * no messages. It then only tells the receivers which number the publisher has reached.
  *
- * A message is a `SchemaBinary` frame, which begins with its length. Before it, a frame can name its channel, and
- * another one can carry its trace. The id of a large rumor is a hash of the whole payload, so it also protects the
- * header and the boundaries of the messages.
+ * A message is a `SchemaBinary` frame, which begins with its length. Two optional frames can precede a message: one
+ * names its channel, and one carries its trace context. The id of a large rumor is a hash of the whole payload, so that
+ * id also protects the header and the boundaries of the messages.
  */
 import { attempt, Malformed, numberSize, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
 
@@ -16,7 +16,7 @@ export const maxBatchMessages = 4096
 // -----------------------------------------------------------------------------
 
 export interface Header {
-  /** A random number of 32 bits, which differs between the processes that have had the publisher's name. */
+  /** Identifies the publishing process: a random number of 32 bits, which changes when the publisher restarts. */
   readonly session: number
   /** The position of the batch among those of its session and topic, from 1. */
   readonly number: number
@@ -24,7 +24,7 @@ export interface Header {
   readonly sincePrevious: number
 }
 
-/** The highest number that fits into a `BatchAck`. */
+/** The highest batch number. The acknowledgement of a batch (`BatchAck`) has 48 bits for the number. */
 export const maxNumber = 0xffff_ffff_ffff
 
 /** Upper bound for the size of a header, in bytes. */
@@ -74,7 +74,10 @@ export const concat = (first: Uint8Array, second: Uint8Array): Uint8Array =>
 // reading messages
 // -----------------------------------------------------------------------------
 
-/** Adjacent messages of one channel, which one call can decode. A message with a trace is alone in its run. */
+/**
+ * A _run_ is a series of adjacent messages of one channel, which one call can decode. A message with a trace context
+ * forms a run of its own.
+ */
 export interface Run {
   readonly start: number
   end: number

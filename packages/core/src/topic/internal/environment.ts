@@ -30,8 +30,8 @@ export interface Options extends Limits {
   /** How long a node waits for gossip to bring a missing batch before it asks the publisher, in milliseconds. */
   readonly nackDelay: number
   /**
-   * Whether anti-entropy runs. Without it, a missing batch will not arrive later, so the node skips the batch as soon
-   * as it has reported the gap.
+   * Whether anti-entropy runs. Without anti-entropy, a missing batch will not arrive later, so the node skips the batch
+   * as soon as it has reported the gap.
    */
   readonly hasAntiEntropy: boolean
   /** Whether the node asks a publisher for missing batches. */
@@ -62,7 +62,7 @@ export interface Subscription {
 
 /**
  * - `Missing`: the numbers of a publisher show that batches are missing.
- * - `Outage`: the node was out of reach for longer than the retention. See `outages.ts`.
+ * - `Outage`: the node was out of reach for longer than peers keep their rumors. `outages.ts` detects this.
  * - `Defect`: the node has had a defect, which may have destroyed a batch.
  */
 export type GapCause = "Missing" | "Outage" | "Defect"

@@ -12,8 +12,8 @@ import { IdMap } from "../../internal/idMap.ts"
 import { RingBuffer } from "../../internal/ringBuffer.ts"
 
 /**
- * The _window_ is the amount of one topic that can be on its way to a member, as in TCP. It has this many bytes. A
- * larger window would delay the acks on a slow link so much that the member seems to be silent.
+ * The size of a _window_ in bytes. As in TCP, the window limits how much data of one topic can be on its way to a
+ * member. A larger window would delay the acks on a slow link so much that the member would seem to be silent.
  */
 const windowBytes = 256 * 1024
 
@@ -23,7 +23,10 @@ const minWindowsInStore = 8
 /** A member sends an ack for a topic whenever it has received this fraction of a window. */
 export const windowsPerAck = 1 / 4
 
-/** Returns the fraction of the store that a batch takes: that of `maxBytes` or of `maxRumors`, whichever is larger. */
+/**
+ * Returns the _share_ of a batch: the fraction of the store's limits that it takes. This is its fraction of `maxBytes`
+ * or of `maxRumors`, whichever is larger.
+ */
 const shareOf = (size: number, { maxBytes, maxRumors }: Limits): number => Math.max(size / maxBytes, 1 / maxRumors)
 
 /**
@@ -68,7 +71,8 @@ export class Log {
   }
 
   /**
-   * Returns the entry with a number. An evicted number gets {@link lastEvicted}, and a future one gets {@link last}.
+   * Returns the entry with the given number. Returns {@link lastEvicted} for an evicted number, and {@link last} for a
+   * future one.
    */
   get(number: number): Entry {
     const index = number - this.lastEvicted.number - 1
@@ -124,8 +128,9 @@ export class Logs {
   }
 
   /**
-   * The share that the largest log can reach before it loses a batch, if the other logs stay as they are. A smaller log
-   * loses nothing before it has become the largest. For example, this is 1 with one busy topic, and 0.5 with two.
+   * The fraction of the store's limits that the largest log can fill before it loses a batch, if the other logs stay as
+   * they are. For example, this is 1 with one busy topic, and 0.5 with two. A smaller log loses nothing before it has
+   * become the largest.
    */
   get capacity(): number {
     return 1 - this.#share + (this.#largest?.share ?? 0)

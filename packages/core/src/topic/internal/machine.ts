@@ -65,7 +65,7 @@ interface SavedState {
   readonly receiver: ReceiverState
   readonly outbox: Outbox
   readonly outages: Outages
-  /** Whether the defect has followed soon after another one. */
+  /** Whether the defect has followed soon after another defect. */
   readonly isRepeated: boolean
 }
 
@@ -128,16 +128,18 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   }
 
   /**
-   * Delivers the batches that a defect may have interrupted. A defect can occur after the rumor store has recorded the
-   * id of a batch, but before the subscribers have got it. No peer would send that batch again. After a repeated
-   * defect, the batch may be the cause, so the subscribers get a gap instead.
+   * Delivers the batches whose delivery a defect may have interrupted. A defect can occur after the rumor store has
+   * recorded the id of a batch, but before the subscribers have got the batch. The node then counts as having the
+   * batch, so no peer would send it again. After a repeated defect, the batch may be the cause, so the subscribers get
+   * a gap instead.
    */
   #recoverFromDefect(): void {
     const saved = this.#saved
     this.#saved = undefined
     if (saved === undefined) return
     if (saved.isRepeated) return this.#reportGap(this.broadcast.now, "Defect")
-    // Also retry the last own batch of each topic, because it can have entered the publisher's log, but not the store.
+    // Also deliver the last batch that this node has published on each topic. The defect can have occurred after that
+    // batch entered the publisher's log, but before it entered the rumor store.
     const ownBatches = Array.from(saved.publisher.topics.values(), ({ log }) => log.last.rumor)
     for (const rumor of [saved.broadcast.interruptedBatch, ...ownBatches]) {
       if (rumor !== undefined) this.#receiver.onBatch(rumor, true)
@@ -190,7 +192,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   onMember(change: MemberChange): void {
     this.#outages.onMember(change, this.broadcast.now, this.#lastContact(change.id))
     if (change.status !== "Alive") this.#receiver.forget(change.address)
-    // the broadcast machine comes first, so that the rumors from before the join leave before any new ones
+    // Tell the broadcast machine first. It then sends the rumors that this node has published while it had no members,
+    // before the publisher can send newer ones.
     this.broadcast.onMember(change)
     this.#publisher.onMember(change)
   }
@@ -234,7 +237,7 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   /** Handles a call of `publish`, whose message is in the outbox. Calls `onAccepted` when the message is in a batch. */
   publish(submission: Submission, onAccepted: () => void): void {
     const { topic } = submission
-    // An earlier call empties the whole queue, so this message may already be in a batch.
+    // The step of an earlier `publish` call takes all waiting messages, so this message may already be in a batch.
     if (this.outbox.isWaiting(submission)) submission.onAccepted = onAccepted
     else onAccepted()
     this.#acceptWaiting(topic)
@@ -303,7 +306,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   /** Publishes the open batch of a topic, if it has any messages. */
   #closeBatch(topic: string): void {
     const messages = this.outbox.openBatches.get(topic)?.messages ?? none
-    // The messages leave the outbox only after they have entered the log. So a defect cannot lose them.
+    // Remove the messages from the outbox only after they have entered the publisher's log, so that a defect in between
+    // cannot lose them.
     const rumor = messages.length === 0 ? undefined : this.#publisher.append(topic, messages)
     this.outbox.openBatches.delete(topic)
     if (rumor !== undefined) this.#publisher.spread(rumor, messages.length)
@@ -314,7 +318,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   // ---------------------------------------------------------------------------
 
   /**
-   * Begins to check for outages. Call this function after adding a subscription: a node without topics needs no timer.
+   * Starts the timer that checks for outages. Call this function after adding a subscription, because the timer is not
+   * started while the node has no subscriptions.
    */
   watchOutages(): void {
     const { context, options } = this.#environment
@@ -322,8 +327,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     this.#isWatchingOutages = true
     const check = () => {
       const { now } = this.broadcast
-      // Only subscribers that started before the time passed to `#reportGap` get the gap. Peers still store all
-      // messages that later subscribers need.
+      // The gap goes only to subscribers that started before the time passed to `#reportGap`. A later subscriber needs
+      // only newer messages, which peers still store.
       if (this.#outages.check(now, this.#lastContact(), context.members.size > 0)) {
         this.#reportGap(now - options.retention + maxCatchUpTime, "Outage")
       }
@@ -333,7 +338,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   }
 
   /**
-   * Returns the time of the last message from a member, or from any member, on the clock of `Rumor.localPublishTime`.
+   * Returns the time of the last message from the member `id`, or from any member if `id` is omitted. The time is on
+   * the clock of `Rumor.localPublishTime`.
    */
   #lastContact(id?: string): number {
     return this.#environment.context.lastContact(id) + this.broadcast.suspendOffset

@@ -3,7 +3,7 @@
  * the messages of topics. The subscribers then get a _gap_, which tells them that they have missed messages.
  *
  * The sequence numbers of a publisher reveal a loss only if the node hears from that publisher again. But the publisher
- * may have ended during the outage, and all nodes have dropped its messages since. So after a long outage, the node
+ * may have ended during the outage, and all nodes may have dropped its messages since. So after a long outage, the node
  * assumes that it has missed messages.
  *
  * There are two kinds of outages:
@@ -30,8 +30,8 @@ export const checkInterval = 1000
 const minOutage = 5000
 
 /**
- * In a large cluster, two healthy members rarely talk to each other. So an outage is assumed to have begun at most this
- * many milliseconds before a member was suspected.
+ * An outage is assumed to have begun at most this many milliseconds before a member was suspected. The last contact
+ * with the member can be much older, because in a large cluster two healthy members rarely talk to each other.
  */
 const maxDetectionTime = 30_000
 
@@ -50,7 +50,7 @@ interface LostGroup {
   since: number
   /** Whether the subscribers have got a gap because the split has become long. */
   isReported: boolean
-  /** Whether they have got a gap because one of the members has returned, or was replaced. */
+  /** Whether the subscribers have got a gap because one of the members has returned, or was replaced. */
   hasBegunToEnd: boolean
 }
 
@@ -63,13 +63,16 @@ export class Outages {
   /** Whether each member is reachable, which means that it is neither suspected nor dead. */
   readonly #isReachable = new Map<string, boolean>()
   /**
-   * Whether the last member that has departed was declared dead, and has not left on purpose. A node without members
-   * expects messages only in that case, because it may be the one that is cut off.
+   * Whether the most recent departure of a member was a death, as opposed to a deliberate leave. A node without members
+   * expects messages only after a death, because the node itself may then be the one that is cut off.
    */
   #wasLastDepartureDeath = false
   /** Whether the node had any reason to expect a message at the last check. */
   #expectedContact = false
-  /** The last two contacts that `check` has seen. A silence counts from the earlier one: see `#checkSilence`. */
+  /**
+   * The times of the last two contacts that `check` has seen. A silence counts from the earlier one, because a single
+   * contact does not prove that the node has caught up.
+   */
   #lastContact = -Infinity
   #previousContact = -Infinity
   #hasReportedSilence = false
@@ -101,8 +104,8 @@ export class Outages {
 
   #onLoss(id: string, now: number, lastContact: number): void {
     const latest = this.#groups.at(-1)
-    // Add the member to the latest group, unless a message from it has arrived after that group was lost. It is then
-    // not behind the same partition.
+    // Add the member to the latest group, unless a message from the member has arrived after that group was lost. Such
+    // a message shows that the member is not behind the same partition.
     if (latest !== undefined && lastContact < latest.noticedAt) {
       latest.members.add(id)
       latest.since = Math.max(latest.since, lastContact)
@@ -124,8 +127,9 @@ export class Outages {
   }
 
   /**
-   * A new member may replace a lost one, after a deploy on the other side of the partition. So it counts as the return
-   * of that member. But it may also have started on this side, so it cannot end a split that is still short.
+   * Counts a new member as the return of one lost member, which it may have replaced in a deploy on the other side of
+   * the partition. But the new member may also have started on this side, so it does not count for a split that is
+   * still short.
    */
   #onNewMember(now: number): void {
     for (const group of this.#groups) {

@@ -1,6 +1,7 @@
 /**
- * The messages that `publish` has got, but that are not in a numbered batch yet. A _batch_ is a group of messages that
- * the node broadcasts together. A _step_ is one call of the topic's state machine by the node's main loop.
+ * The messages that were passed to `publish`, but that are not in a numbered batch yet. A _batch_ is a group of
+ * messages that the node broadcasts together. A _step_ is one call of the topics' state machine by the node's main
+ * loop.
  *
  * A message first _waits_ in the queue of its topic, until a step handles it and flow control allows more messages. It
  * then enters the topic's _open batch_. The node publishes an open batch when it is full, and at the end of the current
@@ -29,7 +30,10 @@ export class OpenBatch {
   readonly #maxBytes: number
   #bytes = 0
 
-  /** @param maxBytes maximum total size of the messages. The batch also stays small enough for a push */
+  /**
+   * @param maxBytes maximum total size of the messages. The batch also stays within `maxStreamedSize`, because peers
+   * would have to request a larger one
+   */
   constructor(maxBytes: number) {
     this.#maxBytes = Math.min(maxBytes, maxStreamedSize - maxHeaderSize)
   }
@@ -38,7 +42,7 @@ export class OpenBatch {
     return this.messages.length < maxMessages && this.#bytes + message.length <= this.#maxBytes
   }
 
-  /** Adds a message, even without room. So a large message gets a batch of its own. */
+  /** Adds a message, even if it exceeds the size limit. This allows a large message to get a batch of its own. */
   add(message: Uint8Array): void {
     this.messages.push(message)
     this.#bytes += message.length

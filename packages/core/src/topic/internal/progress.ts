@@ -13,7 +13,7 @@
  *
  * The transitions:
  *
- * - `InSync` to `Lagging`: the member is far behind. See `isFarBehind`.
+ * - `InSync` to `Lagging`: the member is far behind, e.g. it lacks 4 windows, and the oldest batch is 1 s old.
  * - `Lagging` to `Overloaded`: its oldest missing batch is 4 s old, or it has held up `publish` for 4 s.
  * - `InSync` to `Overloaded`: it falls behind again within 10 s after it was too slow.
  * - `Lagging` or `Overloaded` to `InSync`: it is no longer far behind.
@@ -32,7 +32,8 @@ export type State = "InSync" | "Lagging" | "Overloaded" | "Stalled"
 export const tickInterval = 200
 
 /**
- * A member is stalled after this many milliseconds without an ack. The publisher then asks it only once in this time.
+ * A member is stalled after this many milliseconds without an ack. The publisher asks a stalled member for an ack only
+ * once per such period.
  */
 const silenceTimeout = 1000
 
@@ -93,7 +94,9 @@ export class Progress {
   state: State = "InSync"
   /** The highest number that the member has acknowledged. */
   acknowledged = 0
-  /** The latest batch when the member appeared. The batches up to it do not count as its lag. */
+  /**
+   * The number of the latest batch at the time when the member appeared. The member's lag includes only later batches.
+   */
   readonly #firstNumber: number
   #hasAnsweredSinceTick = false
   /** Milliseconds since the last ack, and since the last ack with a higher number. */
@@ -145,7 +148,10 @@ export class Progress {
     return this.state === "Lagging" && this.log.shareAfter(this.#position) >= dangerFraction * this.#logs.capacity
   }
 
-  /** Whether the member should have sent an ack by now. A member without pushes must acknowledge every batch. */
+  /**
+   * Whether the member should have sent an ack by now. A member that is `InSync` owes one after a quarter of a window.
+   * Any other member owes one until it has acknowledged the latest batch.
+   */
   get owesAck(): boolean {
     if (this.state !== "InSync") return this.#position < this.log.last.number
     return this.log.windowsAfter(this.#position) >= windowsPerAck

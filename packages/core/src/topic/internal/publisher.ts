@@ -53,7 +53,10 @@ export class Publisher {
   readonly #calls: WaitingCalls
   /** The last time at which each member has got a `LatestBatch`. */
   readonly #piggybackedAt = new Map<Address, number>()
-  /** The members that have sent an ack on any topic since the last tick, and those among them that have advanced. */
+  /**
+   * The members that have sent an ack on any topic since the last tick. `#advancing` has those among them whose ack had
+   * a higher number than before.
+   */
   readonly #answering = new Set<Address>()
   readonly #advancing = new Set<Address>()
   #isTickScheduled = false
@@ -95,8 +98,8 @@ export class Publisher {
   }
 
   /**
-   * Returns how many bytes of messages the next batch of a topic may have. While a member gets the topic without a
-   * connection, a batch must fit into a datagram, because a firewall may never let the connection open.
+   * Returns how many bytes of messages the next batch of a topic may have. While any member that needs the topic has no
+   * connection to this node, a batch must fit into a datagram, because a firewall may never let the connection open.
    */
   maxBatchSize(topic: string): number {
     const { broadcast } = this.#environment
@@ -106,12 +109,12 @@ export class Publisher {
   }
 
   /**
-   * Returns whether a member may need the topic's batches, but has no open connection to this node. `usesDatagrams`
-   * knows only the members to which this node pushes. So it misses those that get the batches through a relay, and
-   * those that are far behind.
+   * Returns whether a member may need the topic's batches, but has no open connection to this node. This complements
+   * `broadcast.usesDatagrams`, which covers only the members to which this node sends the batches directly. That check
+   * misses the members that get the batches through a relay, and those that are far behind.
    *
-   * Under load, only the members that are far behind count. The members behind a relay then have no connection to this
-   * node for a good reason, and small batches would slow the whole topic down.
+   * Under load, only the members that are far behind count. It is then normal that a member behind a relay has no
+   * connection to this node, and small batches would slow the whole topic down.
    */
   #hasMemberWithoutConnection(topic: string): boolean {
     const { broadcast, context } = this.#environment
@@ -183,9 +186,10 @@ export class Publisher {
   /**
    * Tells a member that returns after a partition what it has missed.
    *
-   * `LatestBatch` travels only on the direct link to the member, and this link may still be down. Anti-entropy takes
-   * any path, but only within the retention. So if the last batch of a topic is old, this function publishes an empty
-   * batch. Its number reveals the earlier batches to every node that gossip can reach.
+   * The message `LatestBatch` would tell the member, but it travels only on the direct link, which may still be down.
+   * Anti-entropy takes any path, but repairs only batches within the retention. So if the last batch of a topic is half
+   * a retention old, this function publishes an empty batch. The number of the empty batch reveals the earlier batches
+   * to every node that gossip can reach.
    */
   onReturn(member: Address): void {
     const { context, options } = this.#environment
@@ -193,11 +197,11 @@ export class Publisher {
       const isOld = context.now - log.last.publishedAt >= options.retention / 2
       if (isOld) this.spread(this.append(log.topic, []), 1)
     }
-    // send a datagram now, so that the member need not wait for one to get `LatestBatch`
+    // Send a datagram now, so that `LatestBatch` can be piggybacked on it without waiting for other traffic.
     if (this.state.topics.size > 0) context.gossip(member)
   }
 
-  /** See `UpperLayer.isSlow`. */
+  /** Returns whether a member is not in sync on the given topic. Without a topic, any topic of this node counts. */
   isSlow(member: Address, topic: string | undefined): boolean {
     const isSlowIn = (published: PublishedTopic | undefined) =>
       (published?.members.get(member)?.state ?? "InSync") !== "InSync"
@@ -248,8 +252,9 @@ export class Publisher {
   }
 
   /**
-   * Yields a `LatestBatch` for each topic that a member has not acknowledged, for a datagram that leaves anyway. The
-   * member needs them because no later batch reveals the loss of the last one.
+   * Yields a `LatestBatch` for each topic whose latest batch the member has not acknowledged. The caller adds these
+   * messages to a datagram that it sends anyway. Without them, a member could not notice the loss of the last batch,
+   * because no later batch reveals it.
    */
   *piggyback(to: Address): Iterable<Uint8Array> {
     const { now } = this.#environment.context
@@ -259,7 +264,7 @@ export class Publisher {
       const isAcknowledged = (members.get(to)?.acknowledged ?? Infinity) >= log.last.number
       if (isAcknowledged || now - log.last.publishedAt < spreadTime) continue
       yield encode(Message, { _tag: "LatestBatch", ...this.#describe(log, log.last) })
-      // the caller continues only if the message has fitted into the datagram
+      // This line runs only if the message has fitted into the datagram, because the caller stops iterating otherwise.
       this.#piggybackedAt.set(to, now)
     }
   }
@@ -286,8 +291,8 @@ export class Publisher {
       const hasInSyncMember = [...members.values()].some(({ state }) => state === "InSync")
       for (const progress of members.values()) {
         if (progress.owesAck) this.#scheduleTick()
-        // At the limit of requests, skip the member's tick. Otherwise it would count as silent without having been
-        // asked.
+        // Once this tick has sent the maximum number of requests, do not update the remaining members. They would
+        // otherwise count as silent without having been asked.
         if (requests === maxRequestsPerTick) continue
         const { address } = progress.member
         const shouldAsk = progress.onTick({
@@ -336,8 +341,8 @@ export class Publisher {
   }
 
   /**
-   * Returns whether the retention of a batch has passed. A batch stays as long as the store has it, because the store
-   * keeps a batch longer while a member fetches it over a slow link.
+   * Returns whether the retention of a batch has passed. A batch does not expire while the node's rumor store still has
+   * it, because that store keeps a batch longer while a member fetches it over a slow link.
    */
   #isExpired({ publishedAt, rumor }: Entry): boolean {
     const { broadcast, context, options } = this.#environment

@@ -48,8 +48,8 @@ const tickInterval = 100
 const defaultGapTimeout = 5000
 
 /**
- * The node multiplies the age of a batch by this factor, because other nodes have measured the age, and their clocks
- * can run faster. Otherwise a batch that was published after a subscriber started could seem older than that
+ * The node reduces the age of a batch by this factor, because other nodes have measured the age, and their clocks can
+ * run faster. Without the factor, a batch that was published after a subscriber started could seem older than that
  * subscriber.
  */
 const driftFactor = 0.99
@@ -68,12 +68,15 @@ class Source {
   readonly sequence: Sequence
   /** The number in the last ack. */
   acknowledged = 0
-  /** The batches that the sequence has passed since the last ack, as a fraction of the publisher's window. */
+  /**
+   * The amount of data that was delivered since the last ack, in windows. A _window_ is the unit of flow control, at
+   * most 256 KiB of batches.
+   */
   unacknowledgedWindows = 0
   /** The last time at which this node has heard of the source. */
   heardAt = -Infinity
 
-  /** @param startedAt the start of the node. Without a subscriber, the node follows the batches since then */
+  /** @param startedAt the start time of the node. Without a subscriber, the node needs the batches from this time on */
   constructor(name: SourceName, options: Options, startedAt: number) {
     const subscription = () => options.subscriptions.get(name.topic)
     const subscribedSince = () => subscription()?.since() ?? Infinity
@@ -94,9 +97,12 @@ class Source {
  * They advance only at the ticks of a timer, so that a pause of this process does not look like a loss.
  */
 interface Repair {
-  /** The newest batch that was known at that moment. When the sequence has passed it, a new repair begins. */
+  /**
+   * The newest batch that was known when the repair began. Once all batches up to it were delivered or skipped, a new
+   * repair begins.
+   */
   readonly upTo: Position
-  /** Time since one of these batches has arrived. */
+  /** Time since the last arrival of a batch that this repair waits for. */
   withoutProgress: number
   /** Time since the last nack, or since the next batch has arrived directly from the publisher. */
   sinceNack: number
@@ -134,7 +140,8 @@ export class Receiver {
   }
 
   /**
-   * Continues all sources. Call this function after a restart, and when the back-pressure of a subscriber has ended.
+   * Delivers the batches that are ready, and sends the acks and nacks that are due, for all sources. Call this function
+   * after a restart, and when the back-pressure of a subscriber has ended.
    */
   resume(): void {
     for (const source of this.state.sources.values()) {
@@ -209,7 +216,7 @@ export class Receiver {
     if (repair === undefined || sequence.next > repair.upTo.number) {
       repair = { upTo: sequence.latest, withoutProgress: 0, sinceNack: 0 }
       this.#repairs.set(source, repair)
-      // a new repair still gives gossip the time to bring recent batches
+      // A new repair sends its nack at once only if gossip has already had `nackDelay` to bring the newest batch.
       const { now, nackDelay } = this.#environment.options
       isNackDue &&= now() - sequence.latest.localPublishTime >= nackDelay
     }
@@ -259,7 +266,9 @@ export class Receiver {
   }
 
   /**
-   * Skips the holes of the largest source, if it buffers more than a store, or all sources exceed `maxBufferedStores`.
+   * Limits the memory of the batches that wait behind holes. Skips the holes of the source with the largest buffer if
+   * that buffer exceeds the limits of the rumor store, or if all buffers together exceed `maxBufferedStores` times
+   * these limits.
    */
   #limitMemory(): void {
     const { maxBytes, maxRumors } = this.#environment.options
@@ -309,7 +318,10 @@ export class Receiver {
     this.#delayedAcks.set(address, acks)
   }
 
-  /** Yields the delayed acks for a member. An ack stays if the caller stops at it, because its datagram is full. */
+  /**
+   * Yields the delayed acks for a member. If the caller stops iterating because its datagram is full, the last yielded
+   * ack is kept for the next datagram.
+   */
   *piggyback(to: Address): Iterable<Uint8Array> {
     const acks = this.#delayedAcks.get(to)
     if (acks === undefined) return
@@ -335,12 +347,16 @@ export class Receiver {
     if (repair === undefined || number > repair.upTo.number || source.sequence.has(number)) return
     // The batch does not count as progress if the publisher has said that it will not send an earlier missing one.
     if (this.#lostPosition(source, repair) === undefined) repair.withoutProgress = 0
-    // Postpone the nack if the batches come in order and directly from the publisher, because it would only cause
-    // copies. If they come through a relay, that relay may be slow, and the publisher is a better source.
+    // Postpone the nack if the batches come in order and directly from the publisher, because a nack would then only
+    // cause duplicates. Do not postpone it if they come through a relay: the relay may be slow, and the publisher can
+    // send them sooner.
     if (hops === 1 && number === source.sequence.next) repair.sinceNack = 0
   }
 
-  /** Returns the last batch that the publisher has refused, unless the sequence has already passed it. */
+  /**
+   * Returns the last batch that the publisher has said it will not send (`BatchGap`). Returns `undefined` if there is
+   * none, or if that batch was already delivered or skipped.
+   */
   #lostPosition({ sequence }: Source, { lostUpTo }: Repair): Position | undefined {
     return lostUpTo !== undefined && lostUpTo.number >= sequence.next ? lostUpTo : undefined
   }
@@ -401,9 +417,9 @@ export class Receiver {
     const { broadcast, context, options } = this.#environment
     const { name: { origin }, sequence } = source
     const lostPosition = this.#lostPosition(source, repair)
-    // Postpone the gap while bytes arrive, because a large batch can take long on a slow link. Do so only if the
-    // publisher is reachable, because it then sends `BatchGap` if the batch is gone. Otherwise the transfers of other
-    // batches could postpone the gap for ever.
+    // Postpone the gap while this node is still downloading rumors, because a large batch can take long on a slow link.
+    // Do so only if the publisher is reachable, because a reachable publisher sends `BatchGap` if the batch is gone.
+    // Without that condition, the downloads of other batches could postpone the gap for ever.
     const isPublisherReachable = context.now - context.lastContact(origin) < gapTimeout
     if (lostPosition === undefined && isPublisherReachable && broadcast.isFetching(gapTimeout)) return
 

@@ -6,9 +6,9 @@
  * report of a hole to the subscribers.
  *
  * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch
- * (`localPublishTime`) is only an estimate, because its age does not include the time in transit. So the sequence gives
- * each batch and each gap a time that is never earlier than the one before. A subscriber then sees all batches from
- * some number on, even if the estimates are imprecise.
+ * (`localPublishTime`) is only an estimate, because its age does not include the time in transit. So the sequence
+ * adjusts the times of its batches and gaps, so that they never decrease. For example, the estimates 100, 98 and 105
+ * become 100, 100 and 105. A subscriber that started at 99 then gets all three batches, and does not lose the second.
  */
 import type { Rumor } from "../../broadcast/Strategy.ts"
 

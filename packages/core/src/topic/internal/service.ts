@@ -54,7 +54,8 @@ const minNackDelay = 100
 const make = Effect.fnUntraced(function*(settings: Settings) {
   const session = new Reader(yield* secretBytes(4)).uint32()
   const subscriptions = new Map<string, Subscription>()
-  // an application that turns anti-entropy off wants no repairs at all, so the node then sends no nacks either
+  // Send no nacks (requests for missing batches) if anti-entropy is off, because such an application wants no repairs
+  // at all.
   const hasAntiEntropy = settings.antiEntropy.mode !== "off"
 
   const { attached, service: broadcast } = yield* Rumors.make(
@@ -90,8 +91,9 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
 
   const subscribe = Effect.fnUntraced(
     function*(topic: string, subscription: Subscription, strategy: Strategy | undefined) {
-      // This reserves the name, and sets the strategy. The batches come from the topic machine, which orders them
-      // first.
+      // Subscribe to the raw rumors only to reserve the topic's name, and to set its strategy. `onRumor` is empty,
+      // because rumors arrive in any order. The state machine in `machine.ts` orders them, and passes them to
+      // `subscription`.
       yield* broadcast.subscribe(topic, { strategy, onRumor: () => {} })
       yield* Effect.acquireRelease(
         Effect.sync(() => subscriptions.set(topic, subscription)),

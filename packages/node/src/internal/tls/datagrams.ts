@@ -33,8 +33,8 @@ const maxWaiting = 256 * 1024
 const ackDelay = 1000
 
 /**
- * A sender resets a channel after this many milliseconds without an acknowledgement. After a partition, TCP itself would
- * wait up to minutes before it sends again, and would then deliver old datagrams.
+ * A sender resets a channel after this many milliseconds without an acknowledgement. After a partition, TCP itself
+ * could wait for minutes before it retransmits, and would then deliver old datagrams.
  */
 const ackTimeout = 5000
 

@@ -51,7 +51,8 @@ export interface Secured extends Session {
 /** Returns the certificate of the peer, or the code of the reason to refuse it. */
 const verify = (stream: Tls.TLSSocket): X509Certificate | string => {
   const raw = (stream.getPeerCertificate() as Partial<Tls.PeerCertificate> | null)?.raw
-  // Refuse a resumed session, because it can count as authorized although the peer has never shown a certificate.
+  // Refuse a resumed TLS session, because such a session can count as authorized although the peer has never shown a
+  // certificate.
   if (raw === undefined || stream.isSessionReused()) return "NO_CERTIFICATE"
   if (stream.getProtocol() !== "TLSv1.3") return "OLD_TLS_VERSION"
   if (stream.authorized) return new X509Certificate(raw)

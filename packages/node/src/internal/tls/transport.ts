@@ -86,7 +86,7 @@ export const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   // Wait 5 ms before the endpoint closes. TLS completes a write in a later turn of the event loop, so the endpoint
   // would otherwise discard the last write.
   yield* Effect.addFinalizer(() => Effect.promise(() => setTimeout(5)))
-  // `accept` fails only if the endpoint is closed. That is impossible here, because it has just been opened.
+  // `accept` cannot fail here: it fails only on a closed endpoint, and this endpoint has just been opened.
   yield* Effect.orDie(endpoint.accept(serve))
   const send = yield* Datagrams.makeSend((to) => open(to, endpoint.address))
 
@@ -107,7 +107,7 @@ export const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
     listen: (receive, onRefusal) => endpoint.orClosed(listener.hold({ receive, onRefusal })),
     connect: (to) => Effect.map(open(to), toConnection),
     accept: Effect.fnUntraced(function*(handler, isReady = constTrue) {
-      // a handler ends with the scope of the caller, or with the transport
+      // A handler is interrupted when the scope of the caller closes, or when the transport closes.
       const fork = yield* FiberSet.runtime(yield* FiberSet.make<void, never>())()
       const handle: Handler = (from, connection) =>
         Effect.acquireUseRelease(Effect.sync(() => fork(handler(from, connection))), Fiber.join, Fiber.interrupt)

@@ -7,7 +7,7 @@ import type { X509Certificate } from "node:crypto"
 import { invalid } from "../invalidOption.ts"
 import { type Credentials, type Files, hasName, isCurrent, parse, read } from "./credentials.ts"
 
-/** A connection whose peer has proven a certificate. */
+/** A connection whose peer has authenticated itself with a certificate. */
 export interface Session {
   readonly socket: TcpSocket
   readonly certificate: X509Certificate
@@ -48,7 +48,8 @@ export const make = Effect.fnUntraced(function*(paths: Files, onRefusal: Refusal
     }
   })
 
-  // poll, because Kubernetes updates a secret by swapping symbolic links, which a file watcher misses
+  // Read the files once per second, because Kubernetes updates a secret by swapping symbolic links, which a file
+  // watcher misses
   yield* reload.pipe(Effect.andThen(resetUntrusted), Effect.delay("1 second"), Effect.forever, Effect.forkScoped)
 
   const bindNames: NonNullable<Transport["Service"]["bindNames"]> = (own, nameAt) =>

@@ -20,7 +20,7 @@ export interface Entry {
   readonly level: number
   readonly expiresAt: number
   readonly refilledAt: number
-  /** The other node that is known to have this count. */
+  /** The name of a peer that already has this count, so that a handoff need not send the count to that peer. */
   knownTo: string | undefined
 }
 
@@ -114,7 +114,10 @@ export class Counts {
     if (this.#entries.size > this.#capacity) this.#makeRoom(now)
   }
 
-  /** Frees a tenth of the table, so that many writes share the cost of the scan. */
+  /**
+   * Removes expired counts, and then the oldest ones, until a tenth of the table is free. Freeing only one place would
+   * make each further write scan the whole table.
+   */
   #makeRoom(now: number): void {
     this.removeExpired(now)
     for (const key of this.#entries.keys()) {

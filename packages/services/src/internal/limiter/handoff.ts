@@ -13,8 +13,8 @@
  *                       <-    answer to handOver
  * ```
  *
- * Until the handoff is complete, the peers are "sources": the new owner reads their count of a key before it answers
- * a check of that limit.
+ * Until the handoff is complete, the peers are "sources": before the new owner answers a request to consume tokens, it
+ * reads the count of that key from them.
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
@@ -101,7 +101,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     push,
     schedule,
 
-    /** Returns the peers that may have a newer count for a key of this node. */
+    /** Returns the sources: the peers that may still have a newer count for a key that this node owns. */
     sources: (): ReadonlyArray<string> => {
       const { leaving, peers: all } = peers.owners()
       return formerOwners.size === 0 ? leaving : all.filter((name) => formerOwners.has(name) || leaving.includes(name))

@@ -1,6 +1,7 @@
 /**
- * Assigns the key of each rate limit to one node, its owner, by consistent hashing. The candidates are the nodes with
- * the role `Owner`, or those with the role `Joining` if there is no such node.
+ * Assigns the key of each rate limit to one node, its owner, by consistent hashing. A node has the role `Joining` while
+ * it starts, then `Owner`, and `Leaving` while it stops. Keys go to the nodes with the role `Owner`. If there is none,
+ * as in a new cluster, they go to the nodes with the role `Joining`.
  */
 import * as HashRing from "effect/HashRing"
 import * as PrimaryKey from "effect/PrimaryKey"

@@ -30,7 +30,7 @@ export const maxHops = 3
 
 const batchOf = <S extends Schema.Top>(item: S) => Schema.Array(item).check(Schema.isMaxLength(maxBatch))
 
-// This is not `Schema.Finite`, because Effect's rate limiter accepts infinite limits and windows.
+// An amount is not `Schema.Finite`, because Effect's rate limiter accepts infinite limits and windows.
 const Amount = Schema.Number
 
 /** The key of a count. It begins with `w` for a fixed window, or `b` for a token bucket: see `keyOf` in `counts.ts`. */
@@ -67,8 +67,9 @@ const Count = Schema.Struct({
 export type Count = typeof Count.Type
 
 /**
- * The answer to a check. `level` is the state afterwards. `result` is the level as if the tokens were granted, even if
- * they were refused. For example, asking a bucket with 2 tokens for 3 gives the result -1 and the level 2.
+ * The answer to a check. `level` is the level of the count after the check. `result` is the level as if the tokens were
+ * granted, even if they were refused. For example, asking a bucket with 2 tokens for 3 gives the result -1 and the
+ * level 2.
  */
 export type Answer = Count & { readonly result: number }
 
@@ -78,8 +79,9 @@ export type KeyedCount = typeof KeyedCount.Type
 const adaptive = { key: Schema.String, tokens: Amount }
 
 /**
- * Each call, except those for adaptive limits, carries the caller's role. So the receiver never acts on an outdated
- * one.
+ * The calls between rate limiters. Each one carries the caller's current role, so that the receiver never acts on an
+ * outdated role. The exceptions are `adaptiveConsume` and `adaptiveFeedback`, which only run the operations of Effect's
+ * `RateLimiterStore` with these names at the owner of a key.
  */
 export class Requests extends RpcGroup.make(
   Rpc.make("greet", { payload: { role: Role } }),

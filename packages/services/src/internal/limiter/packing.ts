@@ -44,7 +44,8 @@ export const packChecks = (checks: ReadonlyArray<NumberedCheck>) => ({
 export const unpackChecks = (keys: ReadonlyArray<string>, rows: Uint8Array): Array<NumberedCheck> => {
   const next = readerOf(rows)
   return keys.map((key) => ({
-    // Keep the index below `maxBatch`, so that a peer cannot make this node remember more answers for one batch.
+    // Keep the index below `maxBatch`. This node remembers one answer for each index of a batch, so a peer could
+    // otherwise make it remember any number of answers.
     index: (next() >>> 0) % maxBatch,
     check: { key, tokens: next(), limit: next(), refillMillis: next(), allowOverflow: next() === 1 }
   }))

@@ -27,8 +27,9 @@ const statedRoleLifetime = "10 seconds"
 const retryInterval = "500 millis"
 
 /**
- * Fails after `millis`, as the timeout of a call. It sleeps in two steps: if this process was blocked during the first,
- * the second gives it time to read an answer that has arrived in the meantime.
+ * Fails after `millis`, as the timeout of a call. The effect sleeps in two steps. If this process is blocked during the
+ * first step, a single timer would fire before the process has read an answer that arrived in the meantime. The second
+ * step gives it time to read that answer.
  */
 const failAfter = (millis: number) =>
   Effect.sleep(0.8 * millis).pipe(
@@ -78,8 +79,8 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   const greet = (name: string) =>
     Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), failAfter(answerTime))))
 
-  // Greets an unreachable peer until it answers. The status of the member would not be enough, because a probe of the
-  // failure detector can succeed through other members while direct calls fail.
+  // Greets an unreachable peer until it answers. Waiting until the member counts as alive would not be enough, because
+  // a probe of the failure detector can succeed through other members while direct calls fail.
   const recover = Effect.fnUntraced(function*(name: string) {
     while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
     if (unreachable.delete(name)) changed()

@@ -8,8 +8,9 @@
  *   check  ---------> check ----------------> answers; or the peer finds that it cannot reach the owner either
  * ```
  *
- * Each node skips the owners that it cannot reach, so the key then moves to the next node on the hash ring. When the
- * deadline has passed, a node decides with the last count that it has seen.
+ * Each node skips the owners that it cannot reach. So if the peer cannot reach the owner either, the key moves to the
+ * next node on the hash ring. When the deadline of a check has passed, the node that holds the check decides by itself.
+ * It uses the last "count" (the state of the limit) that it has seen for the key.
  *
  * The checks that begin in the same tick travel in one batch, and share their timers.
  */
@@ -44,14 +45,17 @@ interface Trip {
  * Fractions of the option `timeout`. `call` limits the first call to a peer. `serving` is the time in which that peer
  * must answer, and `nestedCall` limits each call that forwards checks or reads counts.
  *
- * A peer gives up before its caller does. Otherwise the caller would mark the peer as unreachable, although only the
- * node behind that peer is.
+ * The fractions decrease, so that a peer gives up before its caller does. Otherwise, if a peer forwarded a check to a
+ * dead owner, the caller would time out first, and would mark the healthy peer as unreachable.
  */
 export const timeoutFractions = { call: 0.5, serving: 0.4, nestedCall: 0.25 }
 
 const concurrently = { concurrency: "unbounded", discard: true } as const
 
-/** When `#current` holds this number of answers, it replaces `#previous`, whose answers are forgotten. */
+/**
+ * `RecentAnswers` keeps two generations of answers. When the current one holds this number of answers, it becomes the
+ * previous one, and the older answers are forgotten.
+ */
 const maxRecentAnswers = 16_384
 
 /**
@@ -119,8 +123,8 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
   }, Effect.ignore())
 
   /**
-   * Answers checks on this node. During a handoff, it first merges the counts of the former owners. If the owners
-   * have changed in the meantime, it routes the checks again.
+   * Answers checks on this node. While keys are moving to this node (a handoff), it first reads and merges the counts
+   * of their former owners. If the owners have changed in the meantime, it routes the checks again.
    */
   const decide = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: ReturnType<Peers["owners"]>) {
     const sources = handoff.sources()

@@ -31,7 +31,7 @@ export interface Bounds {
   readonly longest: number
   /** Whether some faults last 61 s to 3 minutes, even if that is longer than `longest`. */
   readonly hasLongFaults: boolean
-  /** Whether a crashed node may stay down. */
+  /** Whether a crashed node may stay down until the end of the run. */
   readonly stayDown: boolean
   readonly loseDisks: boolean
   /** Whether a node may restart with a new address or id. */
@@ -42,7 +42,7 @@ export interface Bounds {
 
 /**
  * The possible delays of a store's answers in an outage of the mode `late`, in milliseconds. A lease lasts 3 s by
- * default, and its holder must not lose it at a delay of 600 or 1100 ms.
+ * default. The two short delays (600 and 1100 ms) must not make a holder lose its lease.
  */
 const lateness = [600, 1100, 2000, 5000]
 
@@ -64,8 +64,9 @@ export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
 }
 
 /**
- * Returns the schema of durations. With `hasLongFaults`, it draws `odds` short durations for each long one. A long
- * duration is at least 61 s, so that it exceeds timeouts and retention periods of one minute.
+ * Returns the schema of durations. If `hasLongFaults` is set, the schema also draws long durations: with `odds` = 3,
+ * one duration in four is long. A long duration is at least 61 s, so that it exceeds timeouts and retention periods of
+ * one minute.
  */
 const spans = ({ hasLongFaults, longest, shortest }: Bounds, odds: number): Schema.Codec<number> => {
   const short = between(shortest, longest)
@@ -106,7 +107,8 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   const protocol = Schema.Literals(["UDP", "TCP"])
   const oneWay = Schema.optionalKey(Schema.Boolean)
   // The optional second group of a fault. Without it, the fault applies between the first group and all other nodes.
-  // The two groups are drawn independently, so `withoutOverlap` later removes the common nodes from this one.
+  // The two groups are drawn independently, so `withoutOverlap` later removes the nodes of the first group from the
+  // second.
   const other = Schema.optionalKey(group)
   const restart = {
     at,
@@ -205,8 +207,8 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
 
 /**
  * Turns half of the crashes into kills (if `killsToo` is set), and makes half of the TCP firewalls reject packets
- * instead of dropping them. A fault is changed if its start time is odd. This function draws no random number, because
- * an additional draw would change the schedules of all recorded seeds.
+ * instead of dropping them. The changed half are the faults whose start time is an odd number of milliseconds. A random
+ * choice is not used, because one more random number would change the schedule that each existing seed generates.
  */
 const variantOf = (fault: Fault, killsToo: boolean): Fault => {
   if (fault.at % 2 === 0) return fault
@@ -215,8 +217,8 @@ const variantOf = (fault: Fault, killsToo: boolean): Fault => {
 }
 
 /**
- * Removes the properties of a crash or a kill that the bounds do not allow. A new id is allowed only if nodes may stay down,
- * because the old id never returns.
+ * Removes the new address or the new id from a crash or a kill, if the bounds do not allow them. Both need the bound
+ * `moves`. A new id also needs `stayDown`, because for the other nodes, the member with the old id stays down forever.
  */
 const withinBounds = (fault: Fault, { moves, stayDown }: Bounds): Fault => {
   if ((fault._tag !== "Crash" && fault._tag !== "Kill") || (moves && stayDown)) return fault
@@ -261,7 +263,7 @@ const maxMerged = 6
 
 /**
  * Returns simpler schedules, the simplest first. Each of them has fewer faults than `schedule`, or makes one fault
- * simpler.
+ * simpler. `from` is the earliest start of a fault, in milliseconds.
  */
 export const shrink = (schedule: Schedule, from = 0): ReadonlyArray<Schedule> =>
   shrinkList(schedule, from, simplerFaults)

@@ -56,7 +56,10 @@ export interface FaultInjection {
   readonly abortOperations: Effect.Effect<void>
   /** Ends all active faults, cancels all pending ones, and heals the network. */
   readonly heal: Step
-  /** Milliseconds since the last fault. 0 while a fault is active, or while a process is starting or leaving. */
+  /**
+   * Returns the milliseconds since the last fault ended. Returns 0 while a fault or an operation is active, or while a
+   * process is starting or leaving.
+   */
   readonly quietFor: () => number
   /** The time at which the last of all injected faults ends, on the same clock as `now`. */
   readonly endsAt: () => number
@@ -66,7 +69,8 @@ export interface FaultInjection {
 }
 
 /**
- * Returns the source address that peers see behind a NAT. This address has the same family as the node's own address.
+ * Returns the source address that peers see while a node is behind a NAT. The result has the same family (IPv4 or IPv6)
+ * as `own`, the address that the node advertises.
  */
 const natAddress = (machine: Address, own: Address): Address => {
   const [, high, ...low] = Addresses.parts(machine).host.split(".")
@@ -121,8 +125,9 @@ const makeNodeFaults = <R>(
   }
 
   /**
-   * Starts a fault on a node. If several faults of the same kind are active at a node, only the latest applies. `apply`
-   * is called with that fault, or with `undefined` when the last one has ended.
+   * Starts a fault on a node. If several faults of the same kind are active at a node, only the latest applies.
+   * Whenever one of them starts or ends, `apply` is called with the latest active fault, or with `undefined` if none is
+   * left.
    */
   const stacked = <F extends Fault.Fault>(
     entry: Entry,
@@ -147,7 +152,8 @@ const makeNodeFaults = <R>(
     const node = yield* nodes.get(fault.node)
     const crashes = stackOf({ _tag: "Crash" }, node)
     if (!isUp(node) && crashes.size === 0) return withoutEnd
-    // If the node is up, it has been started in another way since the earlier crashes. Forget those crashes.
+    // If the node is up although earlier crash faults are still active, something else has started it, such as the test
+    // or a deploy. Forget those crashes, so that they do not delay the next restart.
     if (isUp(node)) crashes.clear()
     crashes.add(entry)
     if (isUp(node)) yield* (fault._tag === "Kill" ? nodes.kill : nodes.crash)(fault.node)
@@ -212,8 +218,8 @@ type NodeFaults<R> = ReturnType<typeof makeNodeFaults<R>>
 // -----------------------------------------------------------------------------
 
 /**
- * Runs an effect that changes the network, and hides the resulting `Note` events from observers. They would only
- * repeat the `FaultBegan` event, which already describes the change.
+ * Runs an effect that changes the network. The network describes each change in a `Note` event, which this function
+ * hides from observers. Such a note would only repeat the `FaultBegan` event, which already describes the change.
  */
 const withoutNotes = <A, E>(trace: Trace, effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
   Effect.suspend(() => {
@@ -347,7 +353,7 @@ const validate = Effect.fnUntraced(function*<R>(nodes: Nodes<R>, faults: Fault.F
 // operations
 // -----------------------------------------------------------------------------
 
-/** Creates the part that runs operations, such as a deploy, one at a time. */
+/** Creates the functions that run operations, such as a deploy, one at a time. */
 const makeOperations = <R>(
   nodes: Nodes<R>,
   timing: Timing,

@@ -15,7 +15,7 @@ export interface Absence {
   readonly at: number
   readonly for: number
   readonly nodes: number
-  /** A deploy or restart just before the old disks return. Its own time is ignored. */
+  /** A deploy or restart that runs just before the removed nodes return. Its field `at` is ignored. */
   readonly last?: Operation
 }
 
@@ -36,8 +36,9 @@ const startups = [2000, 10_000, 40_000]
 /**
  * Returns the schema from which a search draws its operations.
  *
- * In each union, the members with more properties must come first. Shrinking decodes a value with the first member that
- * fits, so a smaller member would drop the other properties.
+ * In each union, the schemas with more properties must come first, because shrinking decodes a value with the first
+ * schema that fits. For example, if the plain deploy came first, a deploy with a `cutOff` would fit it, and lose its
+ * `cutOff`.
  */
 export const schema = ({ at, kinds, size, span }: Bounds): Schema.Codec<Draw> => {
   const version = Schema.optionalKey(Schema.Literals([1, 2]))
@@ -73,8 +74,8 @@ export const schema = ({ at, kinds, size, span }: Bounds): Schema.Codec<Draw> =>
   const absence = Schema.TaggedStruct("Absence", { at, for: span, nodes: Schema.Literals(fewer) })
   const restarts = operations.filter((operation) => !variants.Scale.includes(operation))
   if (restarts.length === 0) return Schema.Union([...operations, absence])
-  // Half of the absences are the hardest case: only one node remains, and it restarts before the others return. So it
-  // loses everything that it had in memory.
+  // Half of the absences are the hardest case: only one node remains, and it restarts before the others return. No node
+  // then keeps any data in memory.
   const hardest = Schema.Struct({ ...absence.fields, nodes: Schema.Literal(1), last: Schema.Union(restarts) })
   const any = Schema.Struct({ ...absence.fields, last: Schema.optionalKey(Schema.Union(restarts)) })
   return Schema.Union([...operations, Schema.Union([hardest, any])])

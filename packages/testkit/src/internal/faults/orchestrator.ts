@@ -1,6 +1,7 @@
 /**
- * Performs deploys, scaling and restarts on the nodes of a simulation, as an orchestrator such as Kubernetes does. The
- * module `Operation` states the rules.
+ * Performs deploys, scaling and restarts on the nodes of a simulation, as an orchestrator such as Kubernetes does. Like
+ * Kubernetes, it waits until each new process is ready, restarts a process that crashes before it is ready, and kills a
+ * process that does not stop in time. The module `Operation` has the details.
  *
  * The "fleet" is the set of nodes that should be running when an operation begins. A "successor" is a new node that
  * replaces an old one in a deploy: `n0.1` is the successor of `n0`.
@@ -29,7 +30,10 @@ const progressDeadline = "10 minutes"
 export interface Orchestrator {
   /** Performs an operation. The caller runs only one at a time. */
   readonly perform: (operation: Operation) => Step
-  /** Replaces each node in a fault with its current successor. */
+  /**
+   * Replaces each node name in a fault with the name of the node's current successor. For example, after a deploy, a
+   * crash of `n0` becomes a crash of `n0.1`.
+   */
   readonly retarget: (fault: Fault.Fault) => Fault.Fault
 }
 
@@ -69,8 +73,8 @@ export const make = <R>(
     const attempt = Effect.gen(function*() {
       if (isUp(node)) return yield* poll
       if (node.startup === 0) return yield* Effect.andThen(nodes.start(name), poll)
-      // The application starts slowly. Start it in a separate fiber and probe it in the meantime, because a real
-      // platform does not delay its readiness probes either.
+      // The application needs time to start (`node.startup`). Start the node in a separate fiber, and check its
+      // readiness in the meantime. A real platform also sends readiness probes while an application is starting.
       const start = yield* Effect.forkDetach(nodes.start(name))
       yield* Effect.raceFirst(Effect.delay(poll, probeInterval), Effect.andThen(Fiber.join(start), Effect.never))
     }).pipe(Effect.catch(({ message }) =>
@@ -123,8 +127,9 @@ export const make = <R>(
   })
 
   /**
-   * Returns the firewall that separates the new processes of a deploy from the old ones. Its duration counts from this
-   * call. `admit` moves nodes to the side of the new processes, and `remove` ends the firewall.
+   * Returns the firewall that separates the new processes of a deploy from the old ones. The firewall lasts until
+   * `cutOff.for` milliseconds after this call. `admit` moves nodes to the side of the new processes, and `remove` ends
+   * the firewall.
    */
   const firewallOf = (fleet: ReadonlyArray<Node<R>>, cutOff: Rollout["cutOff"]) => {
     const endsAt = now() + (cutOff?.for ?? 0)

@@ -1,4 +1,7 @@
-/** Runs the nodes of a lease test on a network in memory. They find each other through their store. */
+/**
+ * Runs the nodes of a lease test on a network in memory. The nodes discover each other through the lease store under
+ * test.
+ */
 import { Address, Gossip, Lease, MemoryTransport, StoreDiscovery, Swim } from "@effect-gossip/core"
 import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import { Readiness } from "@effect-gossip/core/node/Readiness"

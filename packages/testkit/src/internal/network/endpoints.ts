@@ -18,16 +18,16 @@ export class MutableCounters implements Counters {
 /**
  * Counters, send queues and random streams of one address.
  *
- * Each kind of random decision has its own random stream. If a test adds loss, for example, the latencies stay the
- * same.
+ * A random stream is a seeded generator of random numbers. Each kind of random decision has its own stream. If a test
+ * adds loss, for example, the latencies stay the same.
  */
 export class Endpoint {
   readonly counters = new MutableCounters()
   /** The open TCP sockets. */
   readonly sockets = new Set<{ drop(outcome: Outcome): void }>()
-  /** Whether the machine has lost power, so that it sends no resets. */
+  /** Whether the machine has lost power. Such a machine sends no TCP resets. */
   isOff = false
-  /** Hash of the address. The trace hash uses this number in place of the address. */
+  /** Hash of the address. The hash of all network events (see `trace.ts`) uses this number in place of the address. */
   readonly hash: number
   readonly latency: Random.Random
   readonly loss: Random.Random
@@ -97,7 +97,7 @@ export class Endpoints {
     return endpoint
   }
 
-  /** Returns a random address that has used the network, also one whose machine is off. */
+  /** Returns a random one of the addresses that have used the network. Its machine may have lost power since. */
   draw(random: Random.Random): Address {
     return [...this.endpoints.keys()][Math.floor(random.nextDoubleUnsafe() * this.endpoints.size)]!
   }

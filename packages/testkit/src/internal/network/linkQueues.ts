@@ -1,8 +1,8 @@
 /**
  * Send queues of links with limited bandwidth.
  *
- * A queue contains no data. The queue only knows when the link will have sent all data, and when it will have sent all
- * datagrams.
+ * A queue contains no data. It stores only two times: when the link will have sent everything (`busyUntil`), and when
+ * it will have sent the waiting datagrams (`datagramsUntil`).
  */
 import type { Address } from "@effect-gossip/core/Address"
 
@@ -19,8 +19,8 @@ export class LinkQueue {
    * Adds a datagram to the queue. Returns the time at which it will have been sent, or `undefined` if the queue is
    * full.
    *
-   * Streams fill at most half of the queue, because TCP waits for acknowledgements. A datagram therefore waits for at
-   * most that much stream data, even if a stream still has megabytes to send.
+   * A datagram waits behind at most `capacity / 2` bytes of TCP data, even if a connection still has megabytes to send.
+   * This models that TCP waits for acknowledgements, and keeps the rest of its data outside the queue.
    */
   datagram(now: number, size: number, bandwidth: number, capacity: number): number | undefined {
     this.setBandwidth(now, bandwidth)

@@ -2,7 +2,8 @@
 import type { Address } from "@effect-gossip/core/Address"
 
 /**
- * All links from an address in `from` to an address in `to`. `others` stands for all addresses that are not in `from`.
+ * All links from an address in `from` to an address in `to`. The value `"others"` stands for all addresses that are not
+ * in `from`.
  */
 export interface LinkSet {
   readonly from: ReadonlySet<Address> | "all"

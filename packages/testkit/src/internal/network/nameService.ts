@@ -69,7 +69,9 @@ export class NameService {
   }
 
   /**
-   * Resolves the host of `address` for a transport. Returns only addresses of a family that the transport has.
+   * Resolves the host of `address` for a transport. `own` are the addresses of that transport, and the result contains
+   * only addresses of their families (IPv4 or IPv6). `identity` is the address by which the simulated network
+   * identifies the transport.
    *
    * An IP address resolves to itself without a lookup.
    */

@@ -113,7 +113,8 @@ export class Network implements MemoryTransport.NetworkModel {
     const isSpoofed = link.spoofing > 0 && endpoint.spoofing.nextDoubleUnsafe() < link.spoofing
     const source = isSpoofed ? this.endpoints.draw(endpoint.spoofing) : trueSource
     let arriving = source === from ? packet : { from: source, payload: packet.payload }
-    // Corrupt the datagram only if it is not empty and can still arrive. A lost datagram can arrive as its duplicate.
+    // Corrupt the datagram only if it is not empty and can still arrive. If the datagram is both lost and duplicated,
+    // its duplicate still arrives.
     if (flips !== undefined && size > 0 && (isDuplicated || !isLost)) {
       arriving = { from: source, payload: flipBits(packet.payload, flips) }
       this.corrupted++
@@ -209,5 +210,5 @@ export class Network implements MemoryTransport.NetworkModel {
   }
 }
 
-/** Adds two durations, and rounds the sum to microseconds, because latencies are rounded in the same way. */
+/** Adds two durations in milliseconds. The sum is rounded to whole microseconds, like all latencies. */
 const sum = (wait: number, latency: number): number => wait === 0 ? latency : Math.round((wait + latency) * 1000) / 1000

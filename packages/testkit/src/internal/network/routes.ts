@@ -75,7 +75,8 @@ export class Routes {
 
   /**
    * Returns the identity to which a message for this address goes. An unknown address counts as its own identity.
-   * Returns `undefined` if the address is the identity of a transport that now has only other addresses.
+   * Returns `undefined` if a transport was opened with this address as its identity, but peers can reach it only at
+   * other addresses.
    */
   identityOf(address: Address): Address | undefined {
     return this.owners.get(address) ?? (this.visible.has(address) ? undefined : address)
@@ -110,7 +111,10 @@ export class Routes {
     for (const [identity, nat] of this.nats) this.insides.set(nat.outside, identity)
   }
 
-  /** Routes a datagram that is sent now. The sender's NAT then accepts replies for {@link natTimeout}. */
+  /**
+   * Routes a datagram that is sent now. If the sender is behind a NAT, that NAT then accepts replies for the time
+   * {@link natTimeout}.
+   */
   datagram(from: Address, to: Address, now: number): Route {
     if (this.nats.size === 0 && this.owners.size === 0) return { source: from, target: to, problem: undefined }
     this.nats.get(from)?.contacts.set(to, now)
@@ -123,12 +127,15 @@ export class Routes {
     return isAdmitted ? { source, target, problem: undefined } : { source, target: undefined, problem: "Nat" }
   }
 
-  /** Whether peers can open a stream to a transport. */
+  /** Whether peers can start an exchange with a transport. This is false behind a NAT that accepts only replies. */
   admits(identity: Address): boolean {
     return this.nats.get(identity)?.isReachable !== false
   }
 
-  /** Returns the source address of a stream as the peer sees it. */
+  /**
+   * Returns the source address of a connection as the accepting transport at `to` sees it. `end` is the address of the
+   * caller's socket. Its port is kept, but its host changes if the caller is behind a NAT or has other addresses.
+   */
   callerOf(end: Address, to: Address): Address {
     const { host, port } = Address.parts(end)
     for (const identity of [...this.nats.keys(), ...this.visible.keys()]) {

@@ -13,7 +13,8 @@
  * Each socket sends through a `TcpFlow`, which does congestion control and retransmission, and a `TcpPath`, which
  * applies the latency and loss of the link.
  *
- * This code plays the part of the kernel. It therefore continues while the process of a node is paused.
+ * This code simulates the operating system's kernel, not the process. So it keeps running while the process of a node
+ * is paused.
  */
 import type { Address } from "@effect-gossip/core/Address"
 import type { Dial, Refusal, Wire } from "@effect-gossip/core/transport/MemoryTransport"
@@ -103,8 +104,9 @@ export class TcpConnection {
 }
 
 /**
- * The kernel's state of a connection on one machine. The process on that machine uses it through the methods of `Wire`:
- * `data`, `credit`, `close` and `reset`.
+ * One end of a connection, as the operating system of that machine keeps it. The local process calls the methods of the
+ * interface `Wire`: `data` sends bytes, `credit` reports how many bytes it has read, and `close` and `reset` end the
+ * connection.
  */
 export class TcpSocket implements Wire {
   readonly connection: TcpConnection
@@ -147,8 +149,8 @@ export class TcpSocket implements Wire {
     this.path.sender.sockets.delete(this)
     this.path.count("openConnections", -1)
     this.connection.onDropped(outcome)
-    // Also drop the peer's socket if its process has closed it or has never accepted it, because the peer's
-    // retransmissions could no longer affect any process.
+    // If the peer's process has already closed its socket, or has never accepted the connection, drop that socket too.
+    // No process uses either end any more, so further retransmissions need not be simulated.
     if (this.peer.state === "Closing" || this.peer.state === "New") this.peer.drop(outcome)
   }
 
@@ -162,8 +164,8 @@ export class TcpSocket implements Wire {
     this.write(bytes)
   }
 
-  // Sends a window update: the local process has read `count` bytes, so the peer may send that many more. These updates
-  // are never lost, so the model needs no window probes.
+  // Sends a window update: the local process has read `count` bytes, so the peer may send that many more. The model
+  // never loses these updates. It therefore needs no window probes, with which real TCP recovers from a lost update.
   credit(count: number): void {
     this.connection.network.timing.schedule(this.path.latency(), () => this.peer.process?.credit(count))
   }
@@ -208,7 +210,7 @@ export class TcpSocket implements Wire {
     )
   }
 
-  /** Passes all parts before `position` to the peer's process. */
+  /** Passes everything that this socket has written before the byte `position` to the peer's process. */
   private deliver(position: number): void {
     const { connection, peer, undelivered } = this
     while (this.delivered < position && peer.state !== "Gone") {

@@ -33,9 +33,12 @@ const maxRetries = 15
 
 /** The network between the two ends of a flow. */
 export interface Path {
-  /** Draws the next flight. Returns its size, from 1 to `count` bytes, and whether it is lost at random. */
+  /** Decides at random whether the next flight is lost. Also returns its size, from 1 to `count` bytes. */
   draw(count: number): readonly [size: number, isLost: boolean]
-  /** Sends a flight. Returns when it leaves the link's queue, and when the queue has space for the next one. */
+  /**
+   * Sends a flight. Returns two times: when the flight leaves the link's queue (`leavesAt`), and when the queue has
+   * space for the next flight (`nextAt`).
+   */
   send(size: number, arrive: (() => void) | undefined): { readonly leavesAt: number; readonly nextAt: number }
   /** Sends an acknowledgement in the opposite direction. */
   acknowledge(arrive: () => void): void
@@ -79,8 +82,8 @@ export class TcpFlow {
   private window = initialWindow
   private threshold = Infinity
   /**
-   * The number of the first flight after the last reduction of the window. Earlier flights no longer change the window,
-   * so that one burst of losses reduces it only once.
+   * The sequence number of the first flight that was sent after the congestion window was last reduced. The loss or
+   * arrival of an earlier flight does not change the window, so that one burst of losses reduces the window only once.
    */
   private recoveryEnd = 0
 
@@ -117,7 +120,7 @@ export class TcpFlow {
 
   private sendAll(): void {
     if (this.isStopped) return
-    // after a timeout, only probes are sent until the peer answers
+    // The second probe stands for a retransmission timeout. From then on, send only probes until the peer answers.
     while (this.probes < 2 && this.queueTimer === undefined) {
       const range = this.lost[0] ?? { start: this.sent, end: this.written }
       const space = Math.ceil((this.window - this.inFlight) / segmentSize) * segmentSize
@@ -194,7 +197,7 @@ export class TcpFlow {
 
   private growWindow(count: number): void {
     const step = this.window < this.threshold ? count : segmentSize * count / this.window
-    // Grow the window to at most twice the most bytes that were ever in flight, so that an unused window does not grow.
+    // Limit the growth to twice the peak number of unacknowledged bytes, so that an unused window does not grow.
     this.window = Math.max(this.window, Math.min(this.window + step, 2 * this.mostInFlight))
   }
 

@@ -38,8 +38,8 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   private readonly inTransit: Array<() => void> = []
   private lastArrival = 0
   /**
-   * Whether the next segment is lost, if `draw` has already decided that. A flight ends before the first segment with a
-   * different result, and that result is kept here for the next flight.
+   * Whether the next segment is lost, if `draw` has already decided that. For example, if the random results for three
+   * segments are "arrives, arrives, lost", the first two form a flight, and "lost" is kept here for the next flight.
    */
   private nextIsLost: boolean | undefined
 
@@ -76,7 +76,8 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
 
   /**
    * Sends a flight, and calls `arrive` when it arrives. The returned `nextAt` delays the next flight until the link's
-   * queue is at most half full. So connections fill half of the queue, and then take turns.
+   * queue is at most half full. Connections that share a link therefore fill half of its queue, and then send
+   * alternately as space becomes free.
    */
   send(size: number, arrive: (() => void) | undefined): ReturnType<Path["send"]> {
     const { bandwidth, queue } = this.link
@@ -98,7 +99,7 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     if (!this.drawLoss()) this.send(0, arrive)
   }
 
-  /** Calls `onReset` after a round trip if a firewall rejects the packets that are sent now. */
+  /** Calls `onReset` after a round trip if a firewall currently answers TCP packets on this link with a reset. */
   ifRejected(onReset: () => void): void {
     if (!this.link.rejectsTcp || this.isSilent() || this.drawLoss()) return
     this.network.timing.schedule(2 * this.latency(), onReset)

@@ -42,8 +42,9 @@ const preview = (value: unknown, depth = 0): string => {
 }
 
 /**
- * Matches the ids of the library's own collections and endpoints, whose actions the timeline omits. It does not match
- * those that store values of the application, such as `KeyValueStore`.
+ * Matches the ids of the library's own collections and endpoints, whose actions the timeline omits. The library's
+ * services that carry values of the application, such as `KeyValueStore`, are not matched, so the timeline shows their
+ * actions.
  */
 const internalId = /^@effect-gossip\/(?!services\/(?:KeyValueStore|Persistence|Invalidations|GossipConfigProvider)\b)/
 
@@ -78,8 +79,9 @@ export const describeFailure = (cause: Cause.Cause<unknown>): string => {
 const leaseVerbs = { Granted: "gets", Lost: "loses", Released: "releases" }
 
 /**
- * Returns a function that makes the `ActionObserver` of a process. A crashed process still runs its finalizers, so the
- * observer ignores the actions of the process as soon as `isAlive` returns false.
+ * Returns a function that makes the `ActionObserver` of a process: the hook through which the library reports each
+ * action. The observer ignores all actions once `isAlive` returns false. This is needed because the simulation still
+ * runs the finalizers of a crashed process, and their actions must not appear.
  *
  * The observer runs the same effects whether or not a timeline is being recorded. This matters because a failed run is
  * repeated to record its timeline, and the repetition must behave in the same way.

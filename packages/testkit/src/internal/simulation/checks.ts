@@ -40,8 +40,8 @@ export const start = Effect.fnUntraced(function*<R>(
       startedAt = undefined
       if (exit._tag === "Success") return
       const error = Cause.squash(exit.cause)
-      // Ignore `NotRunning` if the set of processes has changed during the check. The check has then asked a process
-      // that has just ended, which is not a violation of the invariant.
+      // Ignore the error `NotRunning` if a process has started or ended during the check. The check has probably
+      // queried a process that has just ended, which does not violate the invariant.
       const isNotRunning = error instanceof SimulationError && error.reason._tag === "NotRunning"
       if (isNotRunning && processes() !== before) return
       return yield* violated(name, describe(error))

@@ -68,7 +68,7 @@ export class NotReady extends Schema.TaggedError<NotReady>()("NotReady", {
 }
 
 /**
- * The condition of `until` did not hold in time.
+ * The condition of `Simulation.until` did not hold in time.
  *
  * @category errors
  * @since 0.1.0

@@ -115,11 +115,13 @@ export interface Node<R> {
   /** Time between the start of the gossip node and the start of the application, in milliseconds. */
   startup: number
   /**
-   * The `Readiness` of a process whose application starts late (see `startup`). It lets a deploy probe the process
-   * while it is still starting, as a request to `/ready` would.
+   * The `Readiness` service of a process whose application is delayed by `startup`. With this service, a deploy can ask
+   * whether the process is ready while it is still starting, as a request to `/ready` would.
    */
   earlyReadiness: Readiness["Service"] | undefined
-  /** Whether the node should run. A crashed node is still wanted, and a stopped node is not. */
+  /**
+   * Whether the node should run. It stays true after a crash, and becomes false when the node is stopped on purpose.
+   */
   isWanted: boolean
   /** Membership events that the node's processes saw, oldest first. */
   readonly events: Array<SeenEvent>
@@ -135,11 +137,12 @@ export const isUp = <R>({ process, starting }: Node<R>): boolean => process !== 
 export interface Nodes<R> {
   readonly all: ReadonlyArray<Node<R>>
   readonly leaseStore: SimulatedLeaseStore.SimulatedLeaseStore
-  /** The version that added nodes get. */
+  /** The version of the application that newly added nodes run. */
   version: number
   /**
-   * Whether an operation, such as a deploy, has ever begun. Before that, the first node is the default seed. An
-   * operation may remove the first node, so afterwards the default seeds are up to 16 nodes with `isWanted`.
+   * Whether an operation, such as a deploy, has ever begun. Until then, nodes join the cluster through the first node
+   * by default. An operation may remove that node, so afterwards they join through up to 16 of the nodes that should
+   * run (`isWanted`).
    */
   isOrchestrated: boolean
   /** Adds a node without starting it. */
@@ -229,7 +232,7 @@ export const check = ({ nodes, seed }: Pick<Options, "nodes" | "seed">): Effect.
 // the table of nodes
 // -----------------------------------------------------------------------------
 
-/** What all parts of this file share. It exists once for each simulation. */
+/** The options and services that the functions of this file share. Each simulation has one such object. */
 interface Shared<R, E> {
   readonly options: Options<R, E>
   readonly seed: string | number
@@ -320,7 +323,7 @@ const makeNodeTable = <R, E>(shared: Shared<R, E>): NodeTable<R> => {
 // host names
 // -----------------------------------------------------------------------------
 
-/** Creates the functions that register host names, and that convert a seed to an address. */
+/** Creates the functions that register host names, and that find the address of a seed node. */
 const makeHosts = <R, E>({ network, onDefect }: Shared<R, E>, { all, byName }: NodeTable<R>) => {
   const hosts = new Set<string>()
   const setHost = (name: string, host: Host) => {
@@ -389,8 +392,9 @@ const makeLayerOf = <R, E>(
       return Effect.sleep(startup)
     }))
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
-    // The default protocol is Swim. The cast claims more than the layer may provide. Services such as `PhiDetector`
-    // exist only if `options.protocol` provides them. If an option has the value `byo` ("bring your own") and its
+    // If `options.protocol` provides no membership protocol, `layerDefaultProtocol` adds Swim below. The cast declares
+    // services that may be missing at run time: for example, `PhiDetector` exists only if `options.protocol` provides
+    // it. If an option of `Gossip.layer` asks for such a service with the value `byo` ("bring your own"), and the
     // service is missing, `Gossip.layer` fails.
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
       Exclude<Gossip.Requirements<"byo", "byo">, Transport> | PhiDetector | Quorum,
@@ -428,7 +432,10 @@ const memberChanged = (node: string, event: MembershipEvent) => {
   return { _tag: "MemberChanged", node, member, change: event._tag, incarnation } as const
 }
 
-/** Creates the part that stores the membership events of each node, and records them in the trace on request. */
+/**
+ * Creates the functions that store the membership events of each node. The events also go into the trace if the option
+ * `trace` is set, or once `traceChanges` has run.
+ */
 const makeEventLog = <R, E>(shared: Shared<R, E>, all: ReadonlyArray<Node<R>>) => {
   const { network, onDefect, options, simulationScope, trace } = shared
   let isTraced = options.trace === true
@@ -572,8 +579,9 @@ const makeStart = <R, E>(
       node.info = { ...node.info, address: addresses[0], addresses }
     }
 
-    // Use two scopes, because the order of closing differs: `stop` closes `scope` first, and `crash` closes `socket`
-    // first.
+    // The transport, the disk and the store connections live in the scope `socket`, and the layers of the process in
+    // `scope`. A stop closes `scope` first, so that the node can still send while it leaves. A crash closes `socket`
+    // first, so that the finalizers can send and write nothing.
     const socket = yield* Scope.make()
     const scope = yield* Scope.make()
     const notStarted = (cause: unknown) => new SimulationError({ reason: new NotStarted({ name, cause }) })

@@ -26,8 +26,8 @@ const Replay = Schema.fromJsonString(Schema.Struct({
 
 const encodeReplay = Schema.encodeOption(Replay)
 
-// Returns the replay token of an attempt. If the faults are invalid, it still returns JSON, but `parseReplay` rejects
-// that token.
+// Returns the replay token of an attempt: its seed and faults as JSON. Invalid faults also give a token, but
+// `parseReplay` rejects that token.
 export const formatReplay = (attempt: Attempt): string =>
   Option.getOrElse(encodeReplay(attempt), () => JSON.stringify(attempt))
 
@@ -131,7 +131,10 @@ export interface Options {
   readonly between: Effect.Effect<void>
 }
 
-/** The `size` of generated values. With 100, an array can be as long as its schema allows. */
+/**
+ * The option `size` of Effect's `Arbitrary`, which limits the size of generated values. With 100, an array can be as
+ * long as its schema allows.
+ */
 const size = 100
 
 export const explore = Effect.fnUntraced(function*(options: Options, labels: Labels, run: Run) {
@@ -153,7 +156,8 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
         const failure = failureOf(run(attempt, undefined))
         if (failure === undefined) return true
         first ??= failure
-        // While shrinking, count a different kind of failure as a success, because that failure has a different cause.
+        // If a simpler schedule fails in another way than the first run did, count it as a success. Shrinking must keep
+        // the original failure, and not switch to one with a different cause.
         return failure.kind !== first.kind
       }))
     const result = yield* Arbitrary.checkEffect(options.faults, holds, {
@@ -255,7 +259,7 @@ export const format = (
       : `found in run ${runs}, with seed ${JSON.stringify(seed)} and ${many(found.length, "fault")}\n` +
         `smallest schedule that still fails, after ${many(shrinkRuns, "more run")}:`,
     ...(faults.length === 0 ? [] : [Fault.describe(faults).replaceAll(/^/gm, "  ")]),
-    // without actions, the steps would only repeat the faults
+    // Add the text of the timeline only if the application has acted. Otherwise it would only repeat the faults.
     ...(timeline.events.some(({ _tag }) => _tag === "ActionBegan") ? ["", Timeline.text(timeline)] : []),
     ...(options?.replay === false ? [] : ["", `replay: ${replay}`])
   ].join("\n")

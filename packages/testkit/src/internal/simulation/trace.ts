@@ -12,7 +12,7 @@ import { TraceHash } from "../traceHash.ts"
 type Observer = (event: SimulationEvent) => void
 
 export class Trace {
-  /** While this counter is above 0, observers get no `Note` events from the network. */
+  /** While this counter is above 0, observers get no `Note` events (free text about a change) from the network. */
   muted = 0
   /** Receives the actions of the application for a timeline. If it is undefined, the actions are not even formatted. */
   recorder: Observer | undefined

@@ -20,11 +20,11 @@ export interface View {
   readonly width: number
   /** Kinds of messages that are hidden. */
   readonly hidden: ReadonlySet<string>
-  /** Lane of the selected node, or -1. */
+  /** Lane of the "selected node", or -1 for none. The drawing highlights this node and its messages. */
   readonly focus: number
 }
 
-/** A shape in pixels. `k` is the kind of the shape, `c` its colour and `a` its opacity. */
+/** A shape in pixels. `k` is the kind of the shape, `c` its colour, `a` its opacity and `w` its width or line width. */
 export type Shape =
   /** Line segments. `p` contains four coordinates for each. */
   | {
@@ -399,7 +399,8 @@ interface ArrowLabel {
 const drawMessages = (layout: Layout): { messages: Array<Shape>; arrowLabels: Array<ArrowLabel> } => {
   const { focus, from, hidden, laneHeight, left, model, right, to, width, x, y } = layout
   // An arrow can stand for several messages, and has the colour of the visible message with the highest rank. Messages
-  // about the selected node rank highest. Otherwise the weight of the message's kind decides.
+  // about the selected node rank highest. Otherwise the `weight` (importance) of the message's kind decides: for
+  // example, `Suspect` ranks above `Ping`.
   const rank = ({ about, kind }: Part): number => model.kinds[kind]!.weight + (focus >= 0 && about === focus ? 100 : 0)
   const drawn = model.arrows.flatMap((arrow) => {
     if (arrow.end < from || arrow.sent > to) return []
@@ -459,7 +460,8 @@ const drawMessages = (layout: Layout): { messages: Array<Shape>; arrowLabels: Ar
     if (arrow.from === arrow.to) y2 = y1 - laneHeight * 0.3
     if (arrow.delivery === "Lost") {
       const reach = Math.abs(y2 - y1)
-      // a message that the link has lost gets a short arrow; one that the receiver has dropped gets a long arrow
+      // A message that was dropped as soon as it was sent gets a short arrow. If it was dropped later, for example on
+      // arrival, its arrow almost reaches the receiver's line.
       const length = arrow.end - arrow.sent < 0.0005
         ? Math.min(laneHeight * 0.42, 17, reach)
         : reach - Math.min(6, laneHeight / 4)
@@ -556,7 +558,10 @@ const drawLifelines = (layout: Layout): Array<Shape> => {
   return lives
 }
 
-/** Draws a strip in each lane that shows how that node sees the selected node. */
+/**
+ * Draws a coloured strip in each lane. The colour shows whether the lane's node sees the selected node as alive,
+ * suspected, dead or left.
+ */
 const drawMemberStatus = (layout: Layout): Array<Shape> => {
   const { focus, laneHeight, lanes, left, model, right, x, y } = layout
   if (focus < 0) return []
@@ -623,7 +628,7 @@ const drawMarks = (layout: Layout, taken: Array<Box>): Array<Shape> => {
       if (at < left - 12 || at > right + 12) continue
       const row = clusters[mark.lane]!
       const last = row[row.length - 1]
-      // from this position on, a new mark does not overlap with the last one
+      // `reach` is the x coordinate from which a new mark does not overlap with the previous group of marks.
       const reach = last === undefined ? 0 : last.x0 + 10 + 11 * (Math.min(last.looks.length, 3) - 1)
       const isClose = last !== undefined && at - last.x1 < 10 && at - last.x0 < 26
       if (last !== undefined && (at < reach || isClose)) {
@@ -638,7 +643,7 @@ const drawMarks = (layout: Layout, taken: Array<Box>): Array<Shape> => {
         const cluster = row[c]!
         const next = row[c + 1]?.x0 ?? right + 40
         const isRelated = focus < 0 || lane === focus || cluster.of.some((i) => model.marks[i]!.member === focus)
-        // highest weight first
+        // Put the most important symbols (those with the highest weight) first.
         const looks = cluster.looks.sort((a, b) => model.looks[b]!.weight - model.looks[a]!.weight)
         const a = faint(isRelated)
         const size = isProcessEvent ? 1.15 : laneHeight < 34 ? 0.82 : 0.95
@@ -721,8 +726,9 @@ const drawActions = (layout: Layout, taken: Array<Box>): Array<Shape> => {
     const limits = new Array<number>(labelRows).fill(right)
     for (const of of groups[lane]!.reverse()) {
       const members = of.map((i) => model.actions[i]!)
-      // A group of actions shows only one of them: a failed action, or else a `Move` or `Timer`, or else the last one.
-      // `Move` and `Timer` are preferred because a commit follows each of them at once, and would hide them.
+      // Actions that are too close together share one symbol and one label. The group shows a failed action if it has
+      // one, or else an action of the kind `Move` or `Timer`, or else its last action. Those two kinds are preferred
+      // because a commit follows them at once, so they would never be shown as the last action.
       const { colour: c, glyph: g, text } = members.find(({ colour }) => colour === "violation") ??
         members.find(({ kind }) => kind === "Move" || kind === "Timer") ?? members.at(-1)!
       const at = Math.max(x(members[0]!.at), left)

@@ -29,15 +29,18 @@ export interface Lane {
 }
 
 /**
- * A kind of message, such as `Ping`. If a datagram contains several kinds, its arrow has the colour of the kind with
- * the highest `weight`.
+ * A kind of message, such as `Ping`, and how it is drawn. If a datagram contains several kinds, its arrow has the
+ * colour of the kind with the highest `weight`.
  */
 export interface Kind {
   readonly name: string
   readonly colour: Colour
   readonly weight: number
   readonly count: number
-  /** Whether nodes also send this kind when nothing happens. Such kinds are hidden by default. */
+  /**
+   * Whether nodes also send this kind when nothing happens. Such "routine" kinds, for example `Ping`, are hidden by
+   * default.
+   */
   readonly isRoutine: boolean
 }
 
@@ -132,7 +135,10 @@ export interface Model {
   readonly notes: ReadonlyArray<{ readonly at: number; readonly text: string }>
   /** Violated invariants, or the failure of the program. */
   readonly violations: ReadonlyArray<{ readonly at: number; readonly invariant: string; readonly problem: string }>
-  /** The number of events that were not recorded. Messages sent before `until` may be missing. */
+  /**
+   * `events` is the number of events that were dropped because the run had too many. Messages that were sent before the
+   * time `until` may be missing.
+   */
   readonly missing: { readonly events: number; readonly until: number }
   readonly totals: {
     readonly datagrams: number
@@ -241,7 +247,7 @@ interface Write {
 }
 
 interface Connection {
-  /** The SYN, or the first write if the recording begins later. */
+  /** The packet that opened the connection (TCP's SYN), or the first write if the SYN was not recorded. */
   readonly opening: Write
   readonly undelivered: Array<Write>
   isUsed: boolean
@@ -584,15 +590,16 @@ class Builder {
   }
 
   /**
-   * Lists the steps of the test for the text report (see `steps.ts`). It keeps the order of the events instead of
-   * sorting by time, because many steps have the same time.
+   * Lists the "steps" of the test: the lines of the text report, one for each action, fault, note or failure (see
+   * `steps.ts`). The list keeps the order of the events instead of sorting by time, because many steps have the same
+   * time.
    */
   private steps(events: ReadonlyArray<SimulationEvent>, actions: ReadonlyMap<number, Action>): Array<Step> {
     const steps: Array<Step> = []
     const add = (at: number, text: string) => steps.push({ at: round(at), node: "", text: shorten(text) })
     const isOfProcess = ({ _tag }: Fault.Fault) => _tag === "Crash" || _tag === "Kill" || _tag === "Pause"
-    // The node that the last crash fault has hit. Its `NodeCrashed` event gets no step, because the fault has one
-    // already.
+    // The node that the last crash fault has hit. The `NodeCrashed` event of this node adds no step, because the step
+    // of the fault already describes the crash.
     let crashing: string | undefined
     for (const event of events) {
       const { at } = event
@@ -637,7 +644,8 @@ class Builder {
     const events = (timeline.truncated ?? 0) + Math.max(0, tooMany)
     const actions = this.latestActions()
     let nth = 0
-    // Assign the fallback colours in the order of the names, so that a kind has the same colour in every run.
+    // Message kinds without a colour of their own get fallback colours. Assign these in alphabetical order, so that a
+    // colour does not depend on which kind was sent first.
     const colours = new Map(
       this.kinds.values.map(({ name }) => name).sort().map((name) => [
         name,

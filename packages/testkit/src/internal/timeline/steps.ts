@@ -1,4 +1,7 @@
-/** The steps of a test, in order: the actions of the application, faults, operations, notes and the failure. */
+/**
+ * Formats the text report of a run. Each line is one "step" of the test. The steps are the actions of the application,
+ * faults, operations, notes and the failure.
+ */
 import { many, seconds } from "./text.ts"
 
 export interface Step {

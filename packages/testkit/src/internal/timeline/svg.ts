@@ -10,7 +10,7 @@ export interface Picture {
   readonly to: number
   readonly width: number
   readonly focus: number
-  /** Whether the picture shows routine messages. */
+  /** Whether the picture shows the messages that nodes send even when nothing happens, such as pings. */
   readonly routine: boolean
 }
 

@@ -18,7 +18,7 @@ export interface End extends Socket.Writer {
   readonly readToEnd: Effect.Effect<{ readonly bytes: Uint8Array; readonly code: number }>
 }
 
-/** Returns the code of the expected `SocketCloseError`. */
+/** Runs an effect that must fail with a `SocketCloseError`, and returns the close code of that error. */
 export const codeOf = <A>(effect: Effect.Effect<A, Socket.SocketError>): Effect.Effect<number> =>
   Effect.matchEffect(effect, {
     onFailure: ({ reason }) => reason._tag === "SocketCloseError" ? Effect.succeed(reason.code) : Effect.die(reason),
@@ -83,8 +83,9 @@ export const closable = Effect.fnUntraced(function*<A, E>(effect: Effect.Effect<
 })
 
 /**
- * Connects two new transports, and returns both ends. `release` gives up one end: it closes the scope of the client's
- * connection, or ends the server's handler. `closeTransport` closes the whole transport of that end.
+ * Connects two new transports, and returns both ends. Each end has the effects `release` and `closeTransport`. At the
+ * client, `release` closes the scope of the connection, and at the server, it ends the handler. `closeTransport` closes
+ * the whole transport of that end.
  */
 export const connectedPair = Effect.fnUntraced(function*({ open }: Fixture) {
   const [a, closeA] = yield* closable(open())

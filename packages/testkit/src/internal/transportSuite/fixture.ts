@@ -14,7 +14,7 @@ import type { Peer } from "./peer.ts"
 export interface OpenOptions {
   /** Number of the transport in the test, from 0. Transports with different numbers need different addresses. */
   readonly index: number
-  /** The address to open, which another transport of the test uses or has used. */
+  /** The address to open. A test sets this option to reuse the address of another transport, open or closed. */
   readonly address?: Address | undefined
   readonly maxDatagramSize?: number | undefined
 }

@@ -31,7 +31,7 @@ export const take = Effect.fnUntraced(function*(receiver: Receiver, count: numbe
   return packets as unknown as NonEmptyReadonlyArray<Packet>
 })
 
-/** Returns the `reason` of the expected error. */
+/** Runs an effect that must fail, and returns the `reason` of its error. */
 export const reasonOf = <A, R>(effect: Effect.Effect<A, TransportError | GossipError, R>) =>
   Effect.matchEffect(effect, {
     onFailure: (error) => Effect.succeed(error.reason),

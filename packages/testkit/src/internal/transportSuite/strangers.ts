@@ -16,7 +16,8 @@ export const strangers = (register: Register): void =>
     `a transport with a handshake keeps at most ${limit} unfinished ones, and still serves members`,
     Effect.fnUntraced(function*({ open, openStranger, settle }) {
       const [server, member] = [yield* open(), yield* open()]
-      // Skip a transport without its own handshake. It passes each connection on to the node, whose own limit applies.
+      // Skip a transport without its own handshake. Such a transport passes each connection straight to the node, and
+      // the node limits the unfinished handshakes.
       if (server.protection === undefined && openStranger === undefined) return
       assert(openStranger !== undefined, "a transport with `protection` needs the option `stranger` of the suite")
       yield* server.accept(echo)

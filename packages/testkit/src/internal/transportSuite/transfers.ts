@@ -11,7 +11,10 @@ import { bytes, pattern, within } from "./helpers.ts"
 /** A transport must make a writer wait before this many bytes of one connection are unread. */
 const maxUnread = 64 * 1024 * 1024
 
-/** Writes until a write waits. Returns the fiber of that write, and the number of bytes in all writes. */
+/**
+ * Writes chunks until one write blocks because the peer does not read. Returns the fiber of the blocked write, and the
+ * number of bytes in all writes.
+ */
 const fill = Effect.fnUntraced(function*(end: End, { settle }: Fixture) {
   const chunk = new Uint8Array(256 * 1024)
   for (let size = chunk.length; size < maxUnread; size += chunk.length) {

@@ -36,8 +36,8 @@ export class EventLoop implements Scheduler.Scheduler {
   tasks = 0
   timersFired = 0
   /**
-   * Hash of all timers that have fired. It covers the time of each timer, and the number of tasks that ran before that
-   * timer.
+   * Hash of all timers that have fired. For each timer, the hash includes its time and the number of tasks that ran
+   * before it.
    */
   readonly trace = new TraceHash()
   readonly timers = new TimerHeap<Effect.Effect<void>>()
@@ -61,8 +61,8 @@ export class EventLoop implements Scheduler.Scheduler {
     readonly maxTasksPerInstant: number
     readonly onLivelock: (loop: EventLoop) => Error
     /**
-     * The scheduler that starts the loop when a task or timer is added to an idle loop. Without it, only `run` starts
-     * the loop.
+     * The scheduler of the host. If work is added while the loop is not running, this scheduler starts the loop.
+     * Without this option, the loop runs only when `run` is called.
      */
     readonly host: Scheduler.SchedulerDispatcher | undefined
   }) {
@@ -110,10 +110,11 @@ export class EventLoop implements Scheduler.Scheduler {
   // ---------------------------------------------------------------------------
 
   /**
-   * Runs the loop as long as a fiber waits for time to pass.
+   * Runs the loop. Without `done`, time advances only as long as there is a `Waiter`, such as a fiber that has called
+   * `TestClock.adjust`.
    *
-   * If `done` is given, the loop runs until `done` returns true, no task and no timer is left, or the next timer is
-   * later than `limit`. An exception in a task ends the loop and fails the waiting fibers.
+   * With `done`, the loop runs until `done` returns true (`Done`), no task and no timer is left (`Idle`), or the next
+   * timer is later than `limit` (`Limit`). An exception in a task ends the loop and fails the waiting fibers.
    */
   run(done?: () => boolean, limit: number = Infinity): Stopped {
     if (this.running) throw new Error("virtual time is already running")

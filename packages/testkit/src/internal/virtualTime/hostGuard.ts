@@ -1,9 +1,10 @@
 /**
- * Detects calls to host APIs whose results differ between runs, such as `Date.now` or `Math.random`.
+ * Detects calls to APIs of the host (the JavaScript runtime) whose results differ between runs, such as `Date.now` or
+ * `Math.random`.
  *
  * During a run in virtual time these functions throw. The run fails at the first such call, even if the program catches
  * the exception. Replacing global functions is safe, because a run is synchronous and no other code can execute until
- * it ends. The host's own modules may call these functions. For example, `console.log` calls `process.nextTick`.
+ * it ends. Calls from the host's own modules are allowed. For example, `console.log` calls `process.nextTick`.
  *
  * Some calls cannot be detected: functions that the program saved before the run (`const now = Date.now`), modules such
  * as `node:crypto`, and `await`. Code after an `await` does not run before the end of the run.
@@ -66,11 +67,12 @@ export class HostGuard {
   private readonly random: Random.Random
   /**
    * A separate random stream for the hashes that Effect assigns to objects. Effect caches these hashes beyond the end
-   * of a run, so a second run draws fewer of them. With a shared stream, that would change the other numbers.
+   * of a run, so a second run draws fewer of them. If the hashes came from `random`, its other numbers would then
+   * differ between the two runs.
    */
   private readonly hashes: Random.Random
 
-  /** Without `toError`, all calls are allowed. */
+  /** `toError` makes the error for a forbidden call. If `toError` is `undefined`, all calls are allowed. */
   constructor(toError: ((call: HostCall) => Error) | undefined, seed: string) {
     this.toError = toError
     this.random = SplitRandom.make(`${seed}/identity`)
@@ -85,7 +87,8 @@ export class HostGuard {
     if (this.toError === undefined) return undefined
     if (api === "Promise.prototype.then" && isRunSync()) return undefined
     const limit = traces.stackTraceLimit
-    // Capture the whole stack for `Math.random`, because hashing a nested value adds several frames for each level.
+    // The stack trace decides whether the call is allowed. For `Math.random`, capture the whole stack: Effect may call
+    // it while hashing a nested value, and the caller that matters is then many frames away.
     traces.stackTraceLimit = api === "Math.random" ? Infinity : 50
     try {
       const [caller = "", ...callers] = callersOf(new Error())
@@ -95,8 +98,8 @@ export class HostGuard {
       if (api === "Math.random" && isSnowflake.test(caller)) return this.random.nextDoubleUnsafe()
       if (api === "Math.random" && isHash.test(caller)) {
         // Effect assigns a random hash to functions and to other values without a hash of their own. Such a hash is
-        // harmless in an equality check, and in a collection that keeps the order of insertion. Here it comes from a
-        // seeded random stream, so that it is the same in every run.
+        // harmless in an equality check, and in a collection that keeps the order of insertion. In these cases, allow
+        // the call, and answer it from a seeded stream, so that the hash is the same in every run.
         if (callers.some((line) => isOrderless.test(line))) return this.hashes.nextDoubleUnsafe()
         api = "Math.random, for the Hash of a value without a hash of its own, which decides the order of a HashMap"
         instead = "keys that implement Hash, or a Map"
@@ -133,8 +136,9 @@ const isHost = /(?:\(|at )node:/
 const isConsole = /\bnode:internal\/console\//
 const isSnowflake = /[\\/]Snowflake\.[jt]s\b/
 const isHash = /[\\/]Hash\.[jt]s\b/
-// Matches the callers in which the value of a hash does not affect any order. The three named functions belong to
-// `Cause.combine`, to `Array.dedupe` and its relatives, and to the keys of `Reactivity`.
+// Matches the stack frames of Effect's functions that use a hash, but do not order anything by it. `dedupeReasons`
+// belongs to `Cause.combine`, `hashBucketsAdd` and `hashBucketsHas` to `Array.dedupe` and similar functions, and
+// `stringOrHash` to the keys of `Reactivity`.
 const isOrderless = /[\\/](?:Equal|MutableHashMap)\.[jt]s\b|\bat (?:dedupeReasons|hashBuckets(?:Add|Has)|stringOrHash) /
 
 // Returns the stack frames of the callers. It skips the first two frames, which are `check` and the proxy that calls
@@ -142,8 +146,8 @@ const isOrderless = /[\\/](?:Equal|MutableHashMap)\.[jt]s\b|\bat (?:dedupeReason
 const callersOf = (error: Error): ReadonlyArray<string> =>
   (error.stack ?? "").split("\n").filter((line) => line.startsWith("    at ")).slice(2)
 
-// Returns whether the current fiber runs in `Effect.runSync`. A call of `then` is allowed there, because
-// `Effect.runSync` makes such a call itself, but returns without waiting for the promise.
+// Returns whether the current fiber runs in `Effect.runSync`. `Promise.prototype.then` is allowed in that case, because
+// `Effect.runSync` itself calls `then`. That call is harmless, since `Effect.runSync` does not wait for the promise.
 const isRunSync = (): boolean => {
   const scheduler = Fiber.getCurrent()?.cache.scheduler
   return scheduler instanceof Scheduler.MixedScheduler && scheduler.executionMode === "sync"

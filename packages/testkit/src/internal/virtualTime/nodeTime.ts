@@ -23,7 +23,8 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
   private dispatcher: Dispatcher | undefined
   private timers: Array<Resume> = []
   private tasks: Array<() => void> = []
-  // the node's time in milliseconds is `localStart + (now - trueStart) * rate`
+  // The node's time in milliseconds is `localStart + (now - trueStart) * rate`. `trueStart` is the simulation's time at
+  // the last change of `rate`, and `localStart` is the node's time at that moment.
   private rate = 1
   private trueStart = 0
   private localStart = 0
@@ -55,7 +56,8 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     if (!this.isPaused) return
     this.isPaused = false
     const dispatcher = this.makeDispatcher()
-    // Schedule the held timers and tasks as new tasks, so that they do not run inside the function that ends the pause.
+    // Schedule the timers and tasks that became due during the pause. They run as new tasks, and not inside the
+    // function that ends the pause.
     for (const resume of this.timers.splice(0)) dispatcher.scheduleTask(() => resume(Effect.void), 0)
     for (const task of this.tasks.splice(0)) dispatcher.scheduleTask(task, 0)
     this.runNext()
@@ -66,7 +68,10 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     this.offset += Math.round(by)
   }
 
-  /** Sets the rate of both clocks. Timers that are already set still fire at the planned time. */
+  /**
+   * Sets the speed of the wall clock and the monotonic clock. At a rate of 2, they run twice as fast as normal. Timers
+   * that are already set still fire at the planned time.
+   */
   setRate(rate: number): void {
     const now = this.timing.now()
     this.localStart += (now - this.trueStart) * this.rate
@@ -74,7 +79,10 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     this.rate = rate
   }
 
-  /** Sets the duration of one step of a fiber, in milliseconds. With 0, steps take no time. */
+  /**
+   * Sets the duration of one step of a fiber (one operation of the Effect runtime), in milliseconds. With 0, steps take
+   * no time.
+   */
   setStepTime(millis: number): void {
     this.stepTime = millis
   }
@@ -116,7 +124,8 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
   // Scheduler
   // ---------------------------------------------------------------------------
 
-  // Effect calls this method before each step of a fiber, so it can count the steps for the slow processor.
+  // Effect calls this method before each step of a fiber. Count these calls, because on a slow processor, a task takes
+  // `steps * stepTime` milliseconds.
   shouldYield(fiber: Parameters<Scheduler.Scheduler["shouldYield"]>[0]): boolean {
     this.steps++
     return this.scheduler.shouldYield(fiber)

@@ -2,24 +2,30 @@
  * The pending timers of virtual time, in a heap. Timers for the same time fire in the order in which they were set.
  *
  * The times are stored in typed arrays, so that comparing them does not require reading the timer objects. A cancelled
- * timer stays in the heap until it would fire, or until half of the heap is cancelled. Cancelling therefore takes
- * constant time on average.
+ * timer stays in the heap until it would fire, or until half of the heap is cancelled. In the second case, one pass
+ * removes all cancelled timers, so cancelling takes constant time on average.
  */
 import * as Effect from "effect/Effect"
 import * as Effectable from "effect/Effectable"
 import type * as Latch from "effect/Latch"
 
 /**
- * Function that a timer calls. The function has the type of `resume` in `Effect.callback`, so that a sleep needs no
- * closure.
+ * Function that a timer calls. It takes an argument, so that a sleep can pass the function `resume` of
+ * `Effect.callback` directly, without allocating a closure.
  */
 export type Task<A> = (argument: A) => void
 
-/** A timer. It doubles as an effect that cancels the timer, so that a sleep needs no separate finalizer. */
+/**
+ * A timer. The object is also an effect, which cancels the timer when it runs. A sleep can therefore return the timer
+ * as its finalizer.
+ */
 export class Timer<A> extends Effectable.Class<void> {
   /** `undefined` after the timer has fired or was cancelled. */
   task: Task<A> | undefined
-  /** Identifies a sleep in `TestClock.stateUnsafe`. `undefined` for other timers. */
+  /**
+   * The latch by which `TestClock.stateUnsafe` identifies a sleeping fiber. It is `undefined` if the timer does not
+   * belong to a sleep.
+   */
   latch: Latch.Latch | undefined
   private readonly heap: TimerHeap<A>
 

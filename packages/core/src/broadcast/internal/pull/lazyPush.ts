@@ -84,8 +84,8 @@ export class LazyPush {
 
   /**
    * Chooses random peers and the successor of this node, which is the node with the next name in alphabetical order.
-   * This guarantees that every node has a predecessor that announces every rumor to it. With random peers alone, one in
-   * e^`count` nodes would get no announcement.
+   * This guarantees that every node hears of every rumor from the node before it. With random peers alone, some nodes
+   * would get no announcement: about one in e^`count`, which is one in 20 if `count` is 3.
    */
   #choose({ selector }: Announcer, count: number): ReadonlyArray<Peer> {
     const { id, members, random } = this.#environment.context

@@ -6,7 +6,10 @@ import type { Peer } from "../../../node/Protocol.ts"
 import type { Host, Rumor, Strategy, StrategyInstance } from "../../Strategy.ts"
 import * as kinds from "./kinds.ts"
 
-/** See `DirectMail.Options`. */
+/**
+ * The decoded options of `DirectMail.ts`: the number of messages in a round, and the time between rounds in
+ * milliseconds.
+ */
 interface Settings {
   readonly burst: number
   readonly roundInterval: number

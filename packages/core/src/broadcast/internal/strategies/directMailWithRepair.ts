@@ -16,7 +16,7 @@
  * first node of each group. The field `counter` of the message tells that node to how many further nodes it must
  * forward the rumor.
  *
- * If the nodes have zones, the origin pushes the rumor to one node in each other zone, the _entry_, which forwards it
+ * If the nodes have zones, the origin pushes the rumor to one node in each other zone, the _gateway_, which forwards it
  * within that zone. A second node there, the _backup_, later gets an announcement (see `zones.ts`).
  */
 import type { Address } from "../../../Address.ts"
@@ -28,7 +28,7 @@ import { lazyPushes } from "../pull/lazyPush.ts"
 import * as kinds from "./kinds.ts"
 import { backupsOf, gatewayOf, usesZones } from "./zones.ts"
 
-/** See `DirectMailWithRepair.Options`. */
+/** The decoded `DirectMailWithRepair.Options`, which explains each field. Times are in milliseconds. */
 interface Settings {
   readonly fanOut: number
   readonly extra: number
@@ -81,9 +81,12 @@ interface WaitingRumor {
   readonly announceAt: number
   /** Number of peers to which this node announces the rumor. */
   readonly peers: number
-  /** Whether this node has announced the rumor to these peers on arrival. Only the `backups` then remain. */
+  /**
+   * Whether this node has already announced the rumor when it arrived. If so, only the `backups` still need an
+   * announcement.
+   */
   readonly isLazy: boolean
-  /** Whether these peers are in the zone of this node. */
+  /** Whether the peers for the announcement are chosen within the zone of this node. */
   readonly isZoned: boolean
   /** The nodes in other zones that get an announcement, too. */
   readonly backups: ReadonlyArray<Peer>
@@ -127,9 +130,9 @@ class DirectMailWithRepair implements StrategyInstance {
   }
 
   /**
-   * Sends a rumor of this node to the gateway of each other zone, and pushes it within the own zone. If a gateway lags
-   * behind, the next node of its zone that keeps up takes its place. Members without a zone get the rumor directly.
-   * With `isLazy`, the function only announces the rumor to the gateways.
+   * Sends a rumor that this node has published to the gateway of each other zone, and pushes it within this node's
+   * zone. If a gateway lags behind, the next node of that zone that keeps up replaces it. Members without a zone get
+   * the rumor directly. If `isLazy` is true, the function only announces the rumor to the gateways.
    */
   #sendToZones(rumor: Rumor, isLazy: boolean): void {
     const { remoteZones, localZone } = this.#host.members
@@ -146,7 +149,7 @@ class DirectMailWithRepair implements StrategyInstance {
 
   /**
    * Forwards a rumor to as many nodes as `counter` says. The number is capped at the size that a group can have after
-   * this many hops, so that a wrong counter cannot cause a flood.
+   * the hops that the rumor has travelled, so that a wrong counter cannot cause a flood.
    */
   #forward(rumor: Rumor, counter: number): void {
     const { fanOut } = this.#settings
@@ -171,8 +174,8 @@ class DirectMailWithRepair implements StrategyInstance {
     const peerAt = (distance: number) => zone?.[distance - 1] ?? members.after(id, distance)!
     for (let group = 0, distance = 1; group < groups; group++) {
       let others = Math.ceil((count - distance + 1) / (groups - group)) - 1
-      // Push directly to a node that lags behind, and let the next node forward to the group. A slow node would
-      // otherwise delay its whole group.
+      // If the first node of a group lags behind, push to it separately, and let the next node forward to the group.
+      // The slow node would otherwise delay its whole group.
       for (; others > 0 && this.#host.isSlow(peerAt(distance)); others--) {
         this.#push(peerAt(distance++).address, rumor)
       }

@@ -26,7 +26,7 @@ import { lazyPushes } from "../pull/lazyPush.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
 
-/** See `PushThenPull.Options`. */
+/** The decoded `PushThenPull.Options`, which explains each field. `roundInterval` is in milliseconds. */
 interface Settings {
   readonly extra: number
   readonly pull: "announced" | "always"
@@ -156,7 +156,7 @@ class PushThenPull implements StrategyInstance {
     for (const { arrivedIn, rounds, rumor } of this.#active.values()) {
       if (room === 0) return
       if (have.has(rumor.id) || rumor.localPublishTime < since || round - arrivedIn > pullRounds(pushing)) continue
-      // as in the paper, do not answer with a rumor in the push phase, or in the round in which it arrived
+      // As in the paper, do not answer with a rumor that is still in its push phase, or that has arrived in this round.
       if (arrivedIn >= round || rounds + round - arrivedIn <= pushing) continue
       room--
       this.#host.push(from, rumor, { requested: true })
@@ -164,8 +164,8 @@ class PushThenPull implements StrategyInstance {
   }
 
   /**
-   * Returns the publication time of the oldest rumor in a list of ids that has reached its size limit. The peer may
-   * also have older rumors, which did not fit into the list.
+   * Returns the publication time of the oldest rumor that a peer has listed in a full `Pull`. The caller sends no older
+   * rumors, because the peer may have them although their ids did not fit into the list.
    */
   #earliest(have: IdSet): number {
     let earliest = Infinity

@@ -28,7 +28,7 @@ import { packIds, unpackIds } from "../messages.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
 
-/** See `RumorMongering.Options`. */
+/** The decoded `RumorMongering.Options`, which explains each field. `roundInterval` is in milliseconds. */
 interface Settings {
   readonly mode: "push" | "pull" | "pushPull"
   readonly interest: "feedback" | "blind"
@@ -243,8 +243,8 @@ class RumorMongering implements StrategyInstance {
         hot.counter = 0
         return false
       }
-      // The contact counts only if a peer already had the rumor. For a large rumor, no feedback means the same, because
-      // such a rumor is only announced, and a peer that already has it does not respond.
+      // The contact counts only if a peer already had the rumor. For a large rumor, missing feedback is taken to mean
+      // that too: such a rumor is only announced, and a peer that already has it does not respond.
       if (!wasKnown && !(rumor.isLarge && isSent)) return false
     } else if (!isSent) return false
     return stop === "counter" ? ++hot.counter >= k : this.#host.random.nextDoubleUnsafe() * k < 1
@@ -271,7 +271,10 @@ class RumorMongering implements StrategyInstance {
     this.#host.push(to, hot.rumor)
   }
 
-  /** Returns the rumors for the next contact. Without `eager`, a rumor waits until the round after its arrival. */
+  /**
+   * Returns the rumors for the next contact. If the option `eager` is off, a rumor waits until the round after its
+   * arrival.
+   */
   #nextRumors(): Array<HotRumor> {
     const rumors: Array<HotRumor> = []
     for (const hot of this.#hot.values()) {

@@ -12,7 +12,10 @@ import * as Option from "effect/Option"
 import { fnv1a } from "../../../internal/hash.ts"
 import { type Attempts, type LastRun, nextRecord, stepOf } from "./lastRun.ts"
 
-/** How far a recorded run may be ahead of the wall clock, in milliseconds. A later time comes from a wrong clock. */
+/**
+ * How far a recorded run may be ahead of the wall clock, in milliseconds. A time that is further ahead is assumed to
+ * come from a wrong clock.
+ */
 const maxAhead = 60_000
 
 /** The pause before the next attempt, in milliseconds. The index is the number of unfinished attempts in a row. */
@@ -60,7 +63,7 @@ export class CronJob {
     this.#maxAttempts = maxAttempts
   }
 
-  /** Returns the record of a job that has none. */
+  /** Returns the initial record for a job that has no record in the store yet. */
   firstRecord(startedAt: number): LastRun {
     return nextRecord(undefined, startedAt, this.#schedule)
   }

@@ -14,8 +14,9 @@ export const maxJobs = 500
 /** The attempts of a job that have started since its last finished run. */
 export const Attempts = Schema.Struct({
   /**
-   * Orders the records that have the same `version`. A holder writes steps that are at least its fencing token. A new
-   * holder has a higher token, so its records win against those of the former holder.
+   * Orders the records that have the same `version`. The holder of the job's lease raises this number with each write,
+   * to at least its fencing token. A new holder has a higher token, so its records win against those of the former
+   * holder.
    */
   step: Incarnation,
   /** The scheduled time of the run that was last attempted, as Unix time in milliseconds. */
@@ -34,7 +35,10 @@ export const Attempts = Schema.Struct({
 export type Attempts = typeof Attempts.Type
 
 export const LastRun = Schema.Struct({
-  /** Grows with each change of `time`, so that a holder can correct a time that came from a wrong clock. */
+  /**
+   * Grows with each change of `time`, even if `time` decreases. So a holder can replace a time that a wrong clock has
+   * put in the future.
+   */
   version: Uint32,
   /** No run is due at or before this Unix time, in milliseconds. */
   time: Incarnation,

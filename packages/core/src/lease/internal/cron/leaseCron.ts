@@ -57,7 +57,8 @@ export const make = Effect.fnUntraced(function*(
   const atStop = new Map<string, LastRun>()
   /**
    * Writes the record from `atStop`. It writes nothing if this node has lost the lease, so the attempt then counts as
-   * unfinished. The attempt may have caused that loss, even if the process is now stopped in an orderly way.
+   * unfinished. This is intended: the attempt may have caused the loss, for example by blocking the event loop, even if
+   * the process is now stopped in an orderly way.
    */
   const recordStop = (name: string) =>
     Effect.suspend(() => {
@@ -97,7 +98,7 @@ export const make = Effect.fnUntraced(function*(
       const withdraw = Effect.sync(() => lastRuns.record(name, withdrawn))
       yield* Effect.onError(save(started), () => withdraw)
       if (last === started && holds(name)) {
-        // Note the end of the run in `onExit`, where no interruption can prevent it. A run that has blocked the event
+        // Record the end of the run in `onExit`, where no interruption can prevent it. A run that has blocked the event
         // loop can finish just before it is interrupted for the loss of its lease.
         yield* Effect.onExit(run({ scheduledAt: DateTime.makeUnsafe(time), token }), (exit) =>
           Effect.sync(() => {

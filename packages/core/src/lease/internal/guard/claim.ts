@@ -26,7 +26,9 @@ const Claim = Schema.Struct({
   state: Schema.Literals(["Checking", "Waiting", "Active"]).pipe(fieldId(3)),
   /** How long the node has been `Active`, in milliseconds. Of two active rivals, the one with the lower age yields. */
   age: Schema.optionalKey(Incarnation).pipe(fieldId(4)),
-  /** The address of the active rival that a `Waiting` node has found. */
+  /**
+   * If this node is `Waiting`, the address of the active rival that it has found. Other nodes then ask that rival too.
+   */
   rival: Schema.optionalKey(Address).pipe(fieldId(5))
 })
 

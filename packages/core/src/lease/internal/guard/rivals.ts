@@ -3,9 +3,9 @@
  * another store. Two rivals must not both be active, because each store could grant the same lease.
  *
  * Each node publishes its state: `Checking`, `Waiting` or `Active`. It publishes `Checking` before it asks the others.
- * So if two starting rivals ask each other, at least one of them sees the other. They then compare their stores and
- * addresses as text. The one that sorts later yields by publishing `Waiting`, and the other one asks again. This is
- * Burns's algorithm for mutual exclusion.
+ * So if two starting rivals ask each other, at least one of them sees the other. A node that sees a starting rival
+ * compares the text `<store> <address>` of both nodes. The one that sorts later yields by publishing `Waiting`, and the
+ * other one stays `Checking` and asks again. This is Burns's algorithm for mutual exclusion.
  */
 import type { Address } from "../../../Address.ts"
 import type { Answer } from "../../../node/kernel.ts"

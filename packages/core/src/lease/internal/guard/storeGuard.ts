@@ -16,7 +16,8 @@
  * `rivals.ts` has the rules.
  *
  * The first check can miss a rival, for example if a DNS lookup fails or this node is the only seed. So an active node
- * continues to check. If it finds an older rival, it yields: it stops taking and extending leases.
+ * continues to check. If it finds an older rival (one that has been active for longer), the node yields: it stops
+ * taking and extending leases.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -34,7 +35,7 @@ import { isActive, type Obstacle, Rivals } from "./rivals.ts"
 /** Time that a node or a name service has to answer, in milliseconds. */
 const answerTimeout = 2000
 
-/** The time between two checks doubles within these bounds, in milliseconds. */
+/** The pause between two checks of a starting node doubles from `minInterval` to `maxInterval` milliseconds. */
 const minInterval = 50
 const maxInterval = 1000
 
@@ -45,7 +46,7 @@ const maxInterval = 1000
  */
 const yieldWindow = 60_000
 
-/** Maximum number of members that one check asks, and of seed addresses. */
+/** One check asks at most this many members, and at most this many seed addresses. */
 const maxAddresses = 256
 
 const wrongLeases = { kind: "WrongLeases", severity: "Error" } as const

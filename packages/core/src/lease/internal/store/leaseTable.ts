@@ -21,7 +21,7 @@ export const LeaseTable = Schema.Struct({
   holders: Schema.Array(Schema.Struct({ session: SessionKey, node: NodeId, names: Schema.Array(LeaseName) })),
   /** The sessions that wait for a lease, in the order in which they have asked for it. */
   waiters: Schema.Array(Schema.Struct({ session: SessionKey, name: LeaseName })),
-  /** The last runs of scheduled jobs, the oldest first. */
+  /** The record of each scheduled job (`Lease.cron`), with the least recently changed one first. */
   runs: Schema.Array(Schema.Tuple([LeaseName, LastRun]))
 })
 

@@ -102,7 +102,10 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
   let server: string | undefined
   let formerServer: string | undefined
   let changedAt = -Infinity
-  /** Whether a time is before the end of the 30 s that follow the last failover. It is false if there was none. */
+  /**
+   * Whether `time` is earlier than 30 s after the last failover. A time before the failover counts too. The result is
+   * false if there was no failover.
+   */
   const followsFailover = (time: number) => time < changedAt + failoverWindow
 
   const noteFailure = (checkout: Checkout, error: SqlError) => {
@@ -185,8 +188,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
     const checkout = checkouts.get(connection)!
     const [found, readOnly] = (yield* connection.executeValuesUnprepared(describeServer, []))[0]!
     if (readOnly === "on") return false
-    // Refuse the former primary, although it is not read-only. If it still runs, it answers reads, but its commits
-    // hang, because they wait for the standby.
+    // Refuse the former primary, although it is not read-only. If that server still runs, it answers reads. But its
+    // commits hang, because they wait for the standby, which has become the new primary.
     if (found === formerServer && followsFailover(now())) {
       checkout.state = "Lost"
       needsInspection = true
@@ -250,8 +253,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
   const overdue = () => [...pending].filter(({ sentAt }) => now() - sentAt > probeTimeout)
 
   /**
-   * Aborts the overdue statements that may wait for a former server. Without a failover, a slow statement is left
-   * alone, because it may only be waiting for a lock.
+   * Aborts the overdue statements that may have been sent to a former server. Without a failover, a slow statement is
+   * left alone, because it may only be waiting for a lock.
    */
   const abortLost = Effect.sync(() => {
     for (const { abort, checkout } of overdue()) {

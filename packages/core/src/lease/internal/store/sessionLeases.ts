@@ -64,7 +64,10 @@ export class SessionLeases {
   readonly #options: Options
   #session: { readonly key: string; readonly renewedAt: Moment } | undefined
   readonly #leases = new Map<string, { readonly token: number; refreshedAt: number }>()
-  /** The leases that the process tries to get in the next table write. It does not try again if they are taken. */
+  /**
+   * The leases that the process tries to get in the next table write. If another process holds one of them, the request
+   * is dropped.
+   */
   readonly #asked = new Set<string>()
   /** The leases that the process tries to get in each table write, until it has them. */
   readonly #waiting = new Set<string>()
@@ -141,7 +144,10 @@ export class SessionLeases {
     for (const name of names) this.#asked.add(name)
   }
 
-  /** Cancels all requests from `ask`. Call it when the store has failed. The requests from `wait` remain. */
+  /**
+   * Cancels all one-time requests (`#asked`). Call it when the store has failed. The standing requests (`#waiting`)
+   * remain.
+   */
   giveUp(): void {
     this.#asked.clear()
   }

@@ -8,7 +8,7 @@
  */
 import { decodeSession, maxDuration } from "./sessionRecord.ts"
 
-/** Leases are safe if the rates of all clocks differ by at most this factor. */
+/** The safety margin for clock drift. Leases are safe if the rates of all clocks differ by at most this factor. */
 const clockFactor = 1.1
 
 interface Watched {

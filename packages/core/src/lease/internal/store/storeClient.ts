@@ -15,8 +15,8 @@
  *                                         <-   written, or a conflict, after which the round lists again
  * ```
  *
- * One fiber renews the session. A second one runs the rounds, so that concurrent calls share one write of the table. A
- * third one reports expired leases.
+ * One fiber renews the session. A second one runs the rounds. A round reads the table, and writes all pending changes
+ * of this process, so concurrent calls share one write. A third one reports expired leases.
  */
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
@@ -46,8 +46,8 @@ const timesOf = (duration: number) => ({
   /** The time between two renewals of the session. */
   renewal: duration / 5,
   /**
-   * The longest pause between two rounds. It adds to the failover time, because a process can see the last renewal of a
-   * crashed process this much later.
+   * The longest pause between two rounds. It adds to the failover time. A process starts to count down a session only
+   * when it sees the last renewal, which can be this long after that renewal.
    */
   poll: duration / 10,
   /** The time between two attempts after a failure of the store. */
@@ -57,7 +57,10 @@ const timesOf = (duration: number) => ({
    * sending of a renewal, and both that renewal and the next one must be confirmed in this time.
    */
   timeout: duration / 2,
-  /** The shortest timeout for a renewal that follows a failed one. It leaves time for a third attempt. */
+  /**
+   * The shortest timeout for a renewal that follows a failed one. It is short enough to leave time for a third attempt
+   * before the session expires.
+   */
   minRetryTimeout: duration / 6,
   /** How long a caller waits for a round. It is long, because each conflict costs several calls of a slow store. */
   round: 10 * duration,
@@ -66,7 +69,7 @@ const timesOf = (duration: number) => ({
    * so that a starving process cannot block the others completely.
    */
   pause: duration / 7,
-  /** `holders` does not use a table that is this old. */
+  /** The operation `holders` answers from the last known table only if that table is younger than this. */
   stale: duration / 2
 })
 
@@ -156,8 +159,9 @@ export const make = Effect.fnUntraced(function*(
       const updated = yield* table.update
       if (updated !== undefined) return updated
       isStarving = conflicts >= maxConflicts
-      // Back off for a random time, which grows with the duration of an attempt and the number of conflicts. If the
-      // clock stands still, the first 10 retries have no delay, so that a test with `TestClock` makes progress.
+      // Back off for a random time, which grows with the duration of an attempt and the number of conflicts. Under a
+      // `TestClock` that stands still, an attempt takes no time. The first 10 retries then have no delay, so that the
+      // test makes progress.
       const spread = Math.min(times.timeout, (now() - startedAt) * conflicts + Math.max(0, conflicts - 10))
       if (spread > 0) yield* Effect.sleep(yield* Random.nextBetween(0, spread))
     }
@@ -238,7 +242,10 @@ export const make = Effect.fnUntraced(function*(
       if (missing.length > 0) yield* round(times.round)
       return names.filter(isHeld)
     }),
-    /** Asks for a lease, and keeps a place among its waiters until the release. Returns the last known holder. */
+    /**
+     * Asks for a lease, and stays in the queue of its waiters until the lease is granted or `release` is called.
+     * Returns the last known holder.
+     */
     acquireInTurn: Effect.fnUntraced(function*(name: string) {
       if (leases.wait(name)) yield* round(duration)
       return latest?.table.holders.find(({ names }) => names.includes(name))?.node
@@ -249,8 +256,9 @@ export const make = Effect.fnUntraced(function*(
     release: (names: ReadonlyArray<string>) =>
       Effect.suspend(() => leases.release(names) ? Effect.asVoid(round(times.timeout)) : Effect.void),
     holders: Effect.fnUntraced(function*(prefix: string) {
-      // If the table is too old, wait for a new one while the store may only be slow. Up to three calls of the store
-      // lie between two tables, so the limit is three timeouts.
+      // If the known table is too old, wait for a new one, unless the store has failed. A working store needs up to
+      // three calls to deliver the next table, so it counts as failed once the known table is older than three
+      // timeouts.
       const isOnItsWay = !hasRoundFailed && (latest === undefined || now() - latest.at < 3 * times.timeout)
       if (recentTable() === undefined && isOnItsWay) yield* Effect.timeoutOption(hasNews.await, duration)
       const recent = recentTable()
@@ -258,9 +266,12 @@ export const make = Effect.fnUntraced(function*(
       return yield* fail(new LeaseStoreFailed({ operation: "list", cause: "the store has not answered recently" }))
     }),
     lastRuns: {
-      /** Notes a run of a scheduled job in this process. The next round writes it. */
+      /** Keeps the new record of a scheduled job in memory. The next round writes it to the store. */
       record: (name: string, run: LastRun) => leases.record(name, run),
-      /** Writes the record of this process, and returns the newest one. Waits until the store answers. */
+      /**
+       * Writes the pending record of a job, if there is one, and returns the job's newest record in the store. Waits
+       * until the store answers.
+       */
       exchange: (name: string) => Effect.map(freshTable, ({ runs }) => new Map(runs).get(name)),
       /** Returns the newest record that this process has seen, without a request. */
       known: (name: string) => latest?.table.runs.find(([job]) => job === name)?.[1]

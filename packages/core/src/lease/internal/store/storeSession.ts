@@ -63,8 +63,8 @@ export const make = Effect.fnUntraced(function*(
   yield* Effect.addFinalizer(() => {
     leases.release(leases.held().map(({ name }) => name))
     leases.ended()
-    // Allow for three calls of up to half a duration each. If a renewal is still in flight, the first `delete` meets a
-    // newer version, and a `read` and a second `delete` follow.
+    // Wait long enough for three calls of the store, each of up to half the lease duration. If a renewal is still in
+    // flight, the first `delete` meets a newer version, and a `read` and a second `delete` follow.
     return Effect.ignore(within(1.5 * duration, withReload(remove)))
   })
   return { renew: (isStarving: boolean) => withReload(write(isStarving)) }

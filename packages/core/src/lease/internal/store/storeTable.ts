@@ -57,7 +57,8 @@ export const make = Effect.fnUntraced(
       watch.observe(entries.filter(({ key }) => key.startsWith(sessionPrefix)), now())
       const expired = watch.expired(now())
       const keysOf = (sessions: typeof expired) => new Set(sessions.map(({ key }) => key))
-      // Report the table only if it is in the store. Before its first write, its id is not settled.
+      // Call `onTable` only if the table exists in the store. Until then, each process has its own random id for the
+      // table, and the first write decides which id stays.
       if (entries.some(({ key }) => key === Table.tableKey)) {
         yield* onTable(Table.withoutSessions(table, keysOf(expired)))
       }

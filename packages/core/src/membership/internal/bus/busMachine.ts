@@ -200,8 +200,8 @@ export class BusMachine extends BaseMachine {
   /** Pings a member. If the member does not answer within `nodeTimeout`, it becomes PFAIL. */
   protected override probeOnDemand(entry: Entry): void {
     this.probe(entry)
-    // A failed probe is normally reported when the member becomes PFAIL. If the member is PFAIL already, that does not
-    // happen again, so report the failure after a fixed time.
+    // A failed probe is normally reported at the moment when the member becomes PFAIL. A member that is PFAIL already
+    // has no such moment, so report its failure after half of `nodeTimeout`.
     if (!this.#pinging.pfails.has(entry)) return
     this.state.context.setTimer(this.#settings.nodeTimeout / 2, () => {
       if (this.#pinging.pfails.has(entry)) this.probeResults.complete(entry, false)
@@ -298,8 +298,8 @@ export class BusMachine extends BaseMachine {
   #identify(sender: typeof Alive.Type, from: Address): Entry | undefined {
     const { self, table } = this.state
     const entry = table.get(keyOf(sender))
-    // A member that is FAIL must complete a handshake as well. Otherwise a node that can send but not receive would
-    // keep alternating between alive and FAIL.
+    // A member that is FAIL and returns with a higher incarnation must also complete a handshake, by answering a ping.
+    // Otherwise a node that can send but not receive would keep alternating between alive and FAIL.
     const isBack = entry?.state.status === "Dead" && sender.incarnation > entry.state.incarnation
     if (entry === undefined || isBack) {
       this.#handshakes.start(sender)
@@ -330,8 +330,8 @@ export class BusMachine extends BaseMachine {
   }
 
   /**
-   * Asks a member for the list of voters if no seed has answered. Even without a seed, a node can still know members,
-   * because they may have contacted it first.
+   * If no seed has answered, sends a MEET to a random member, whose answer lists all members and thus the voters. This
+   * node can know members although no seed has answered, because they may have contacted it first.
    */
   #askForVoters(): void {
     const { now } = this.state
@@ -360,7 +360,7 @@ export class BusMachine extends BaseMachine {
   #onMeetAnswer(to: Address, query: SeedQuery | undefined, response: Message | undefined, failure: string): void {
     const { context, joining, rules, state } = this
     this.#openMeets--
-    // Recalculate the quorum. It has the status `Lost` until another node has answered, so this answer can change it.
+    // Recalculate the quorum. Its status is `Lost` until the first MEET is answered, and this may be that answer.
     this.onReachabilityChange()
     let problem: string | undefined
     if (response === undefined) problem = failure
@@ -395,7 +395,7 @@ export class BusMachine extends BaseMachine {
    * - This node ignores a reported death if it considers the member live, because the report may come from the other
    *   side of a partition.
    * - An unknown member that does not answer the other node is added only if this node is joining, because a joining
-   *   node must know all voters. This node then marks the member as not answering, too.
+   *   node must know all voters. This node then marks the member as locally suspected, as the other node has done.
    */
   #receiveTable(updates: ReadonlyArray<MemberUpdate>, isJoining: boolean): void {
     const { rules, state: { self, table } } = this

@@ -13,7 +13,7 @@ import type { Pinging } from "./pinging.ts"
 import { reportValidity } from "./settings.ts"
 
 interface Report {
-  /** The incarnation of the member that does not answer the reporter. */
+  /** The incarnation of the reported member, at the time when it did not answer. */
   readonly incarnation: number
   readonly at: number
 }
@@ -85,7 +85,7 @@ export class FailureReports {
       if (!this.#isValid(by, report) || report.incarnation < subject.state.incarnation) continue
       // Ignore a reporter that has itself been late with its answers within the last `nodeTimeout`. When a partition
       // heals, all sides still report each other as PFAIL, and together these reports could be a majority against a
-      // running member. The wait gives this node the time to ping that member again.
+      // running member. While the reports are ignored, this node has time to ping the reported member again.
       if (!this.#pinging.isSteady(by)) continue
       voters.add(by.state.id)
       incarnation = Math.max(incarnation, report.incarnation)

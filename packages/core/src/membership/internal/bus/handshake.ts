@@ -11,8 +11,8 @@
  * This node pings the candidate until it answers. A report alone never makes a node a member, so wrong names or
  * addresses never enter the table.
  *
- * If the candidate does not answer within `nodeTimeout`, this node says so to the members that have reported it. They
- * may need this failure report to reach the majority that declares the candidate dead (FAIL).
+ * If the candidate does not answer within `nodeTimeout`, this node sends a failure report about it to the members that
+ * have mentioned it. They may need this report to reach the majority that declares the candidate dead (FAIL).
  */
 import type { Address } from "../../../Address.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
@@ -27,7 +27,7 @@ interface Candidate {
   readonly nonce: number
   since: number
   sentAt: number
-  /** Members that have reported the node. */
+  /** The members that have told this node about the candidate. */
   readonly reporters: Set<Entry>
 }
 
@@ -37,7 +37,7 @@ const maxCandidates = 1024
 /** Time until the first ping is repeated, in milliseconds. */
 const firstRetry = 250
 
-/** Maximum number of reporters that are kept for a node. */
+/** Maximum number of reporters that are kept for one candidate. */
 const maxReporters = 64
 
 export class Handshakes {
@@ -53,7 +53,7 @@ export class Handshakes {
   /** @param reporter the member that has reported the node. Undefined if the node has sent a message itself */
   start({ address, id, incarnation }: Pick<Section, "id" | "address" | "incarnation">, reporter?: Entry): void {
     const { context, now } = this.#bus.state
-    // Ignore a node with this node's own address. Its name belongs to a process that had the address before.
+    // Ignore a candidate with this node's own address. Such a candidate is an earlier process that had the address.
     if (address === context.address) return
     const key = keyOf({ id, address })
     const known = this.#candidates.get(key)

@@ -2,8 +2,8 @@
  * Learns the state of a member that other members reach, but this node does not.
  *
  * Another member, the reporter, can mention a new member or a new incarnation in a gossip section of its ping or pong.
- * A section contains no metadata, so this node normally gets the full state from the member's own pong. If that pong
- * does not arrive, this node fetches the reporter's member table instead.
+ * A section describes one member but contains no metadata, so this node normally gets the full state from the member's
+ * own pong. If that pong does not arrive, this node fetches the reporter's member table instead.
  */
 import type { Address } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -18,8 +18,8 @@ import type { Section } from "./messages.ts"
 const answerTime = 2000
 
 /**
- * Minimum time between two fetches for the same member and incarnation, in milliseconds. Without this limit, the node
- * would keep fetching a state that its update rules refuse each time.
+ * Minimum time between two fetches for the same member and incarnation, in milliseconds. The member table can refuse a
+ * fetched state. Without this limit, the node would then fetch the same state again and again.
  */
 const repeatTime = 30_000
 
@@ -36,7 +36,10 @@ export class IndirectStates {
     this.#fetchTable = fetchTable
   }
 
-  /** Handles a section about a member that answers the reporter, if this node lacks the member or its incarnation. */
+  /**
+   * Called when the reporter reaches a member, and this node lacks that member or its new incarnation. Fetches the
+   * reporter's member table after `answerTime`, unless the missing state has arrived by then.
+   */
   onReport(section: Section, reporter: Entry): void {
     const { now } = this.#state
     if (now < this.#busyUntil) return

@@ -17,8 +17,8 @@ export const maxSections = 4096
  * Describes another member, as the sender of a ping or pong sees it: Redis's `clusterMsgDataGossip`.
  *
  * A section gives the age of the member's last answer instead of its time, so that the clocks of the nodes need not
- * agree. It also gives the member's uptime at that answer, by which a receiver recognizes an answer that it already
- * knows about.
+ * agree. It also gives the member's uptime at that answer. The uptime identifies the answer, so a receiver notices if
+ * it hears about the same answer twice.
  */
 export const Section = Schema.Struct({
   id: NodeId.pipe(fieldId(1)),
@@ -26,7 +26,7 @@ export const Section = Schema.Struct({
   incarnation: Incarnation.pipe(fieldId(3)),
   /** Milliseconds since the member last answered a ping. Absent if it does not answer the sender (Redis: PFAIL). */
   pong: Schema.optionalKey(Uint32).pipe(fieldId(4)),
-  /** Uptime of the member at the time of its last answer. See {@link BusPong}. */
+  /** The `uptime` in the member's last {@link BusPong}, in tenths of a second. */
   uptime: Schema.optionalKey(Uint32).pipe(fieldId(5))
 })
 
@@ -57,7 +57,9 @@ export const BusPong = Schema.TaggedStruct("BusPong", {
   sections: sections.pipe(fieldId(3)),
   /** Time since the start of the sender's process, in tenths of a second. */
   uptime: Uint32.pipe(fieldId(4)),
-  /** The other members, only in the answer to a MEET. A `Suspect` stands for a member that does not answer the sender. */
+  /**
+   * The other members, only in the answer to a MEET. A `Suspect` stands for a member that does not answer the sender.
+   */
   members: Schema.optionalKey(Schema.Array(MemberUpdate).check(Schema.isMaxLength(maxMemberUpdates))).pipe(fieldId(5)),
   clock: ClockOnRefusal.pipe(fieldId(6))
 })

@@ -53,8 +53,8 @@ interface Actions {
 export interface Peer {
   readonly entry: Entry
   /**
-   * The last time at which the member was late, or else the time at which it was added. A member is late while a ping
-   * has been unanswered for at least half of `nodeTimeout`.
+   * The last time at which the member was late, which means that a ping had been unanswered for at least half of
+   * `nodeTimeout`. If the member has never been late, this is the time at which it was added.
    */
   lateAt: number
   /** When the member last answered this node. */
@@ -64,8 +64,8 @@ export interface Peer {
   /** Uptime of the member at the time of that answer, as reported by the member. */
   uptime: number
   /**
-   * The time at which this node will first ping the member. It is set only after this node has joined, while it waits
-   * for other nodes to introduce it to the member.
+   * The time at which this node will first ping the member. A node that has just joined delays its first pings, so that
+   * other nodes can introduce it to the members. At all other times, the field is undefined.
    */
   firstPingAt: number | undefined
   /** The ping that the member has not answered yet. */
@@ -141,14 +141,17 @@ export class Pinging {
     for (const peer of this.#peers.values()) peer.firstPingAt = now + introductionTime(settings)
   }
 
-  /** Called when a member has a new incarnation. Drops the results for the earlier incarnation. */
+  /**
+   * Called when a member has a new incarnation. Drops the open ping and the PFAIL, which apply to the earlier
+   * incarnation.
+   */
   renew(entry: Entry): void {
     const peer = this.#peers.get(entry)
     if (peer === undefined) return
     peer.ping = undefined
     peer.uptime = 0
     this.pfails.delete(entry)
-    // publish no event here, because the update already causes one
+    // Clear the flag without publishing an event. The update with the new incarnation already causes an event.
     entry.isLocallySuspected = false
   }
 
@@ -202,7 +205,8 @@ export class Pinging {
     const isPfail = this.pfails.has(peer.entry)
     if (ping === undefined) {
       // As in Redis, this node sends no ping if the member has recently answered another node. But while any member is
-      // PFAIL, this node pings all members itself, because its pings report the PFAIL.
+      // PFAIL, only answers to this node count. It then pings all members, which spreads the failure report in its
+      // pings.
       const heardAt = this.pfails.size > 0 ? peer.answeredAt : peer.pongAt
       if (now >= (peer.firstPingAt ?? heardAt + nodeTimeout / 2)) this.ping(peer)
       return
@@ -266,7 +270,8 @@ export class Pinging {
     const peer = this.#peers.get(entry)
     if (peer === undefined) return false
     if (peer.ping?.nonce !== nonce || self.incarnation < entry.state.incarnation) {
-      // do not count the first pong from a new member as late, because it answers a handshake
+      // Count the pong as dropped, unless it is the first one from a new member. That pong answers a ping of
+      // `handshake.ts`, whose nonce this class does not know.
       if (peer.answeredAt !== -Infinity) context.drop("LatePong")
       return false
     }

@@ -39,8 +39,8 @@ const sizeOf = ({ address, id }: { readonly id: string; readonly address: string
   sectionOverhead + sizeOfText(id) + address.length
 
 /**
- * Sorts sections by key. The sections after `last` come first, so that all sections take turns, even if members join
- * and leave.
+ * Sorts sections by key (name and address), beginning after `last`, the key that was sent last. For example, if `last`
+ * is b, the order is c, d, a, b. So each section gets its turn, even if members join and leave.
  */
 const continueAfter = (sections: Array<Section>, last: string): void => {
   const rank = new Map(sections.map((section) => {
@@ -76,10 +76,10 @@ export class Sections {
 
   /**
    * Returns the sections for a message to `to`. The sections describe all members that are PFAIL, and some random other
-   * members. If not all PFAIL members fit, the next message continues with the rest, because a majority may need each
-   * report. A node that is not in the member table gets no sections.
+   * members. If not all PFAIL members fit, the next message continues with the rest, because any report may be the one
+   * that completes a majority. If the receiver is not in the member table, `to` is undefined and the result is empty.
    *
-   * @param newcomers members that take the place of random ones
+   * @param newcomers members that have just joined. The sections describe them in place of random members
    */
   make(to: Entry | undefined, newcomers: ReadonlyArray<Entry> = []): Array<Section> {
     if (to === undefined) return []

@@ -35,7 +35,7 @@ const reportsPerMessage = 17
 
 /**
  * Longest time until all members know of a failure, in milliseconds, if no datagram is lost. It is the sum of three
- * steps, each of which can also wait for the next tick:
+ * steps, and each step can be delayed until the next check of all members (`tickOf`):
  *
  * - The next ping to the failed member is sent at most half a `nodeTimeout` after its last pong.
  * - One `nodeTimeout` later, the sender marks the member as possibly failed (PFAIL).

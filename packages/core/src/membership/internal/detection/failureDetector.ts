@@ -16,7 +16,7 @@ export interface FailureDetector {
   readonly stop?: () => void
   /** Called when another node has reported that the port of a suspect refuses connections. */
   readonly onRefusal?: (entry: Entry) => void
-  /** Called when another member has become live. */
+  /** Called when another member has joined, or has returned after it was dead or had left. */
   readonly onAlive: (entry: Entry) => void
   /** Called when a member is dead or has left. */
   readonly onGone: (entry: Entry) => void
@@ -24,13 +24,16 @@ export interface FailureDetector {
   readonly onForgotten: (entry: Entry) => void
   /** Finds out whether a suspected member responds. Calls the listener's `onAnswer`, `onHeartbeat` or `onNoAnswer`. */
   readonly check: (entry: Entry) => void
-  /** Whether {@link FailureDetector.check} sends messages to each suspect. */
+  /**
+   * Whether each call of {@link FailureDetector.check} sends messages. If so, a node in a large cluster avoids checks,
+   * so that the suspect is not flooded.
+   */
   readonly isCheckCostly: boolean
   /** Probes a member directly, and calls `onAnswer` if the member answers. */
   readonly probe: (entry: Entry) => void
   /**
-   * Probes a member at the request of the application. Calls `onAnswer` if the member answers. If not, calls
-   * `suspect` and `onNoAnswer`.
+   * Probes a member at the request of the application. Calls `onAnswer` if the member answers. If the member does not
+   * answer, calls the listener's `suspect` and `onNoAnswer`.
    */
   readonly probeOnDemand: (entry: Entry) => void
   /** Time that a member has to answer {@link FailureDetector.probe}, in milliseconds. */

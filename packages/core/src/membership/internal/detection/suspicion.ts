@@ -2,8 +2,8 @@
  * Suspicions (SWIM §4.2): a suspected member is declared dead if it does not refute the suspicion in time.
  *
  * The suspicion timeout is long at first, and gets shorter with each node that confirms the suspicion (Lifeguard
- * §IV-B). If no other node confirms a suspicion, the node that started it probably has a problem itself. A node
- * estimates whether it has such a problem with Lifeguard's local health score, in which 0 is healthy.
+ * §IV-B). If no other node confirms a suspicion, the node that started it probably has a problem itself. Lifeguard's
+ * local health score is a node's estimate of whether it has such a problem. A score of 0 is healthy.
  *
  * Each node also runs a "check" of each suspect: it asks its own failure detector whether the suspect responds. If the
  * suspect answers, the node never declares it dead, regardless of the reports of other nodes. The check runs during the
@@ -173,9 +173,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the time at which a suspicion expires. If this node has only sent a single ping that is still unanswered,
-   * the suspicion lasts longer than its deadline. In this extra time, another node that has run a full check can report
-   * the death.
+   * Returns the time at which a suspicion expires. This is normally its deadline. The suspicion lasts longer if this
+   * node has sent a single ping in place of a check, and that ping is still unanswered. In this extra time, another
+   * node that has run a full check can report the death.
    */
   #expiresAt({ deadline, isReported, hasFailedCheck, pingFailsAt }: Suspicion): number {
     const awaitsReport = pingFailsAt < Infinity && !isReported && !hasFailedCheck
@@ -211,14 +211,16 @@ export class Suspicions {
   /**
    * Postpones the deadline of a suspicion if this node may be cut off from the network.
    *
-   * Confirmations shorten the timeout on the assumption that a refutation would have arrived by then. This is not true
-   * for a node with bad local health that has received no message since shortly after the suspicion began. Such a node
-   * waits until it receives a message, but at most as long as for a suspicion without confirmations.
+   * Confirmations shorten the timeout on the assumption that a refutation would have arrived by then. The assumption
+   * fails if this node receives nothing. So if the node has bad local health, and has received no message since shortly
+   * after the suspicion began, it waits until it receives a message, but at most as long as for a suspicion without
+   * confirmations.
    */
   #postponeIfIsolated(suspicion: Suspicion): void {
     const { deadline, expectedConfirmations, max, min, since } = suspicion
-    // A message counts only if it has arrived after twice the time that gossip needs to spread, because the suspicion
-    // must first reach the suspect, and then the refutation must reach this node.
+    // Do not postpone if this node is healthy, or has received a message at a time when the refutation could have
+    // arrived. That takes twice the time that gossip needs to spread: the suspicion must reach the suspect, and the
+    // refutation must come back.
     if (this.#localHealth === 0 || this.heardAt >= since + 2 * this.#spreadTime) return
     const latest = since + confirmedTimeout(0, expectedConfirmations, min, max)
     suspicion.deadline = Math.max(deadline, Math.min(latest, this.#state.now + this.#refutationTime))

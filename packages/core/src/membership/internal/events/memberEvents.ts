@@ -30,8 +30,8 @@ export const eventsOf = (
     events.push({ _tag: "Reaped", member })
     return events
   }
-  // The name has passed from a live member to a gone member that has reserved it. Users have never seen the new owner,
-  // so they only get an event that says that the member with this name is gone.
+  // A live member has lost its name to a gone member that reserves the name. Users have never seen that gone member, so
+  // tell them only that the member with this name is gone.
   if (after === undefined && before !== undefined && isLive(before)) {
     const departed = entry.isGone ? entry.member : undefined
     return [gone(departed ?? { ...before, status: "Dead" })]
@@ -42,8 +42,8 @@ export const eventsOf = (
   const hasEnded = wasLive && entry.isGone && entry.state.address === before.address
   if (hasEnded) events.push(gone(entry.member!))
   if (!isLive(after)) {
-    // Report any other change to the status `Dead` or `Left`. Either a member that was listed as dead has in fact left,
-    // or the reverse. Or the name has passed to a gone member that has reserved it.
+    // The name now belongs to a gone member. If the status has changed and no event says so yet, add one. This happens
+    // when `Dead` turns into `Left` or the reverse, and when the name passes to a gone member that has reserved it.
     if (!hasEnded && after.status !== before?.status) events.push(gone(after))
     return events
   }

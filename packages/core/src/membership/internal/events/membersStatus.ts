@@ -93,10 +93,11 @@ export class MembersStatus {
     const since = (this.#suspectedAt.get(id) ?? this.#now()) - suspicionDelay
     const knownSince = this.#spare.get(id) ?? -Infinity
     this.#spare.delete(id)
-    // Report no problem if this node has only just learned of the member. This node may itself be the replacement.
+    // Report no problem if this node has only just learned of the member. In that case this node has probably just
+    // joined, and may itself be the replacement.
     if (knownSince > since) return
-    // The replacement must have joined clearly later than the dead member, because members that have joined together do
-    // not replace each other.
+    // The replacement must have joined more than `suspicionDelay` after the dead member joined, because members that
+    // have joined together do not replace each other.
     const earliest = Math.max(since, knownSince + suspicionDelay)
     const replacement = [...this.#spare].find(([, joinedAt]) => joinedAt > earliest)
     if (replacement === undefined) this.#lost.set(id, address)

@@ -1,6 +1,6 @@
 /**
- * Calculates φ of a member (Hayashibara et al. 2004): -log10 of the probability that its next heartbeat is still to
- * come.
+ * Calculates φ (phi), which measures how unusual the silence of a member is (Hayashibara et al. 2004). φ is -log10 of
+ * the probability that a running member stays silent for so long. For example, φ = 2 means a probability of 1%.
  *
  * Heartbeats that travel by gossip arrive irregularly, so the calculation assumes that the intervals have an
  * exponential distribution, as in Cassandra: φ = elapsed / (mean * ln 10). φ is 8 when 18.4 mean intervals have passed
@@ -62,7 +62,7 @@ export class ArrivalWindow {
     if (this.#next === 0) this.#sum = this.#intervals.reduce((sum, each) => sum + each, 0)
   }
 
-  /** Drops all samples, because the member has returned. */
+  /** Drops all samples. Called when the member returns after an absence, and when this node joins a cluster. */
   restart(lastAt: number): void {
     this.#intervals = []
     this.#next = 0

@@ -11,7 +11,8 @@
  * ```
  *
  * Each counter travels in a "digest", together with a hash that identifies the member, and a generation that identifies
- * the member's process. The response contains the responder's own digest, and those in which it is ahead.
+ * the member's process. The response contains the responder's own digest, and each digest for which the responder knows
+ * a newer counter than the request.
  *
  * φ grows with the time since a member's counter last changed (see `arrivalWindow.ts`). The member is suspected when φ
  * reaches `phiThreshold`, which means that its heartbeat has not changed for an unusually long time.
@@ -56,7 +57,7 @@ const lastHeartbeat = 0x8000_0000
 /** Number of rounds within which a member must answer a probe sent by `probeOnDemand`. */
 const onDemandProbeRounds = 2
 
-/** The heartbeats of a member. */
+/** The newest digest of a member, and the intervals between its heartbeats. */
 interface Peer extends Digest {
   readonly entry: Entry
   fingerprint: number
@@ -333,8 +334,8 @@ export class AccrualDetector implements FailureDetector {
   /**
    * Merges the digests of a request, and returns the response.
    *
-   * @param isMember whether the requester is a member. A non-member gets only this node's own digest, so that the
-   * response is never larger than the request. The source address of the request may be forged
+   * @param isMember whether the requester is a member. A non-member gets only this node's own digest. Its source
+   * address may be forged, and a response that is larger than the request would let an attacker amplify traffic
    */
   #respond(request: typeof HeartbeatRequest.Type, isMember: boolean, room: number): typeof HeartbeatResponse.Type {
     const newer = this.#merge(request.digests)
@@ -362,7 +363,7 @@ export class AccrualDetector implements FailureDetector {
     this.#listener.compareTables(from, response.table, sender)
   }
 
-  /** Merges the digests of another node, and returns the digests in which this node is ahead. */
+  /** Merges the digests of another node, and returns this node's digests that are newer than the received ones. */
   #merge(packed: Uint8Array): ReadonlyArray<Digest> {
     const newer: Array<Digest> = []
     const expected = this.#expected
@@ -403,8 +404,9 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Handles a peer's digest about this node. If the digest is ahead of this node's own counters, this node moves its
-   * counters past it. A corrupted datagram can cause such a digest.
+   * Handles a peer's digest about this node. A corrupted datagram can leave peers with a higher generation or counter
+   * than this node really has. They would then ignore its heartbeats as old, so this node continues counting from the
+   * higher value.
    */
   continueFrom(theirs: Digest): void {
     if (theirs.generation < this.#generation) return

@@ -32,7 +32,8 @@ export const spreadRounds = (clusterSize: number): number => 2 * (32 - Math.clz3
 
 /**
  * Returns the settings for the code that Heartbeat shares with Swim. These settings are the defaults of Swim, scaled to
- * `gossipInterval`. But a suspicion has a fixed duration, because φ already expresses how certain the suspicion is.
+ * `gossipInterval`. But a suspicion has a fixed duration, because φ (how unusual the silence of a member is) already
+ * expresses how certain the suspicion is.
  */
 export const gossipSettings = (settings: HeartbeatSettings) => {
   const { gossipInterval, phiThreshold } = settings
@@ -45,10 +46,10 @@ export const gossipSettings = (settings: HeartbeatSettings) => {
     retransmitMultiplier: 4,
     suspicionMultiplier: 4,
     suspicionMaxMultiplier: 1,
-    // no periodic syncs, because each heartbeat message compares the tables
+    // Periodic syncs are unnecessary, because each heartbeat message carries a hash of the sender's member table.
     syncInterval: Infinity,
-    // The process counts as paused if a timer is late by a quarter of the time after which a member without heartbeats
-    // is suspected.
+    // This process counts as paused if a timer is late by more than this time. It is a quarter of the silence after
+    // which a member is suspected.
     pauseTolerance: Math.max(20, silenceAt(phiThreshold) * gossipInterval / 4)
   }
 }

@@ -23,7 +23,7 @@ import type { UpdateRules } from "../table/updateRules.ts"
  */
 const probeTimeout = 300
 
-/** Maximum number of hosts or addresses in each table of this module. */
+/** Maximum number of addresses in `#candidates`, and of hosts in the rate limit `#unreachable`. */
 const capacity = 4096
 
 /**
@@ -98,18 +98,20 @@ export class Admission {
   // connections
   // ---------------------------------------------------------------------------
 
-  /** Returns this node's encoded `Alive` update, which a peer passes to its `admit`. See `Directory.describeSelf`. */
+  /**
+   * Returns this node's encoded `Alive` update, or undefined if the node has left. The node sends the update when it
+   * opens a connection, and the peer passes it to its own `admit`.
+   */
   describeSelf(): Uint8Array | undefined {
     return this.#state.phase === "left" ? undefined : codecOf(MemberUpdate).encode(this.#state.alive())
   }
 
   /**
-   * Decides whether a peer may open a connection. See `Directory.admit`.
+   * Decides whether a peer may open a connection. Calls `decide` once, either immediately or after a probe.
    *
    * A connection does not prove that the peer runs at the address that it advertises, so this node probes an unknown
-   * peer at that address. The connection opens even if the update rules then keep the peer out of the table, for
-   * example because its clock is far ahead. The peer needs the connection to learn the reason from the response to its
-   * join.
+   * peer at that address. The member table can still refuse the peer, for example because the peer's clock is far
+   * ahead. The connection opens anyway, so that the response to the join can tell the peer why it was refused.
    *
    * @param self the encoded `Alive` update that the peer has sent about itself
    */
@@ -130,8 +132,8 @@ export class Admission {
     this.#state.verifier.probe(peer, () => {
       timer.cancel()
       end(true)
-      // The peer has answered at this address, so the address is now its own. A crashed process with the same address
-      // may still be in the table, and may have the higher incarnation if its clock was ahead.
+      // The peer has answered at this address, so assign the address to it. The table would otherwise choose the live
+      // member with the highest incarnation, which can be a crashed process whose clock was ahead.
       const entry = this.#state.table.get(keyOf(peer))
       if (entry !== undefined) this.#state.table.takeAddress(entry)
     })

@@ -47,7 +47,7 @@ export interface SeedQuery {
   readonly attempt: Attempt
   /** Addresses that the node has not contacted yet. */
   rest: Array<Address>
-  /** Number of addresses that have not answered yet. */
+  /** Number of contacted addresses whose result is still pending. */
   open: number
   problem: string | undefined
   isAnswered: boolean
@@ -101,7 +101,7 @@ export class Joining {
   readonly #missing = new Map<Address, { readonly since: number; nextAt: number }>()
   /** Time of the next attempt for "old" addresses, which have been missing for at least 4 times `reconnectInterval`. */
   #nextOldAt = 0
-  /** The cached result of {@link #sought}. */
+  /** The dead members that {@link #sought} has chosen to contact, and the time until which this choice is kept. */
   #sample: { readonly entries: ReadonlyArray<Entry>; readonly until: number } | undefined
   /** The seeds that have not answered yet, each with the time of its first failure. */
   readonly #failedSeeds = new Map<Address, number>()
@@ -149,7 +149,8 @@ export class Joining {
     if (query !== undefined) return "Anyone"
     if (!this.#seeds.all.includes(to)) return undefined
     if (known === undefined) return "Anyone"
-    // a request can name only one kind of recipient, so choose one of the two at random for each attempt
+    // Both the dead member (undefined) and a node with this seed (`Seed`) may answer. A request can allow only one of
+    // the two, so choose at random for each attempt.
     return this.#state.draw(2) === 0 ? "Seed" : undefined
   }
 
@@ -192,8 +193,8 @@ export class Joining {
     const queries = this.#lookups.get(name) ?? []
     this.#lookups.delete(name)
     this.#seeds.resolved(name, addresses, this.#state.now)
-    // If there is no seed except a discovery that lists no other node, this node starts the cluster. It must not count
-    // as isolated when the discovery lists other nodes later.
+    // If the only seed is the `Discovery` service, and it lists no other node, this node is the first of its cluster.
+    // Record this now, because `isIsolated` would otherwise become true as soon as the service lists another node.
     if (this.#seeds.isEmpty) this.#hasMet = true
     for (const query of queries) {
       if (addresses.length === 0) query.problem = problem
@@ -308,7 +309,7 @@ export class Joining {
 
   #updateMissing(): void {
     const { clusterSize, now, table } = this.#state
-    // the time at which each address became missing, if it is known
+    // Maps each missing address to the time at which it became missing, or to undefined if that time is unknown.
     const found = new Map<Address, number | undefined>()
     for (const { state: { address, status }, changedAt } of this.#sought()) {
       if (status === "Dead" && table.liveAt(address) === undefined) found.set(address, changedAt)
@@ -317,9 +318,9 @@ export class Joining {
     // addresses, because the retry contacts them.
     for (const address of this.#isRetrying ? this.#seeds.resolvedAddresses() : this.#seeds.addresses()) {
       if (table.liveAt(address) !== undefined || found.has(address)) continue
-      // The seed is a proxy if the node that has answered there is live at another address. A proxy may forward to a
-      // different node each time, so this node still contacts it. With the time `-Infinity`, the address counts as
-      // missing for a long time, and so gets only rare attempts.
+      // A seed address counts as a proxy if the node that has answered there is a live member with a different address.
+      // A proxy may forward to a different node each time, so this node still contacts it. With the time `-Infinity`,
+      // the address counts as missing for a long time, and so gets only rare attempts.
       const isProxy = clusterSize > 1 && table.liveAt(this.#seeds.advertised(address)) !== undefined
       found.set(address, isProxy ? -Infinity : undefined)
     }

@@ -24,8 +24,8 @@ export const firstDelay = (interval: number): number => Math.max(interval / 30, 
 
 /**
  * Returns the time until the next attempt, in milliseconds: a quarter of the time since the first attempt (`age`), but
- * at most `interval`. With this delay, a node reconnects quickly after a short failure, and makes few attempts during a
- * long one.
+ * at most `interval`. For example, after 20 s of failures the next attempt follows in 5 s. With this delay, a node
+ * reconnects quickly after a short failure, and makes few attempts during a long one.
  */
 export const retryDelay = (age: number, interval: number): number =>
   Math.min(interval, Math.max(firstDelay(interval), age / 4))
@@ -76,7 +76,7 @@ export class Seeds {
     return addresses.length > 0 && addresses.every((address) => this.advertised(address) === this.#own)
   }
 
-  /** Whether there are no seeds, or the only seed is the `Discovery` service, and that lists no other node. */
+  /** Whether there are no seeds, or the only seed is a `Discovery` service that lists no other node. */
   get isEmpty(): boolean {
     return this.all.every((seed) => seed === discoverySeed && this.isItself(seed))
   }

@@ -23,7 +23,7 @@ import type { Member } from "../table/member.ts"
 import { keyOf } from "../table/memberTable.ts"
 import { maxVerified, type VerifyRequest, type VerifyResponse } from "./admissionMessages.ts"
 
-/** Maximum number of open questions. The oldest one is dropped first. */
+/** Maximum number of unanswered questions. If there are more, the oldest one is dropped. */
 const maxQuestions = 1024
 
 /** Time after which an answer no longer counts, in milliseconds. */
@@ -44,7 +44,7 @@ interface Question {
   /** One callback for each member. */
   readonly onKnown: Array<() => void>
   size: number
-  /** The recipient of a probe. */
+  /** The address to which `probe` has sent the question. Absent for the questions of `ask`. */
   readonly at?: Address
   /** The timers that repeat the question. */
   timers?: ReadonlyArray<Timer>

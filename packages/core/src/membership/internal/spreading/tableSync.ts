@@ -116,8 +116,8 @@ export class TableSync {
       state.confirmAll()
       this.#agree(peer)
     }
-    // If this node knows no other member but gets a probe, it was probably restarted. A restarted node syncs
-    // immediately, and does not wait until other nodes notice the restart.
+    // If this node knows no other member, but a peer sends it a table hash, this node was probably restarted. A
+    // restarted node syncs immediately, and does not wait until other nodes notice the restart.
     const isLost = state.clusterSize === 1
     // Do not sync with an unknown node. If the other node lists this node as a member, it will notice the different
     // hash and start a sync itself.
@@ -254,9 +254,9 @@ export class TableSync {
   }
 
   /**
-   * Returns a filter that selects the entries to send to a peer, from the buckets that differ. Of the departed members,
-   * the filter selects only the latest ones, and those that occur in the peer's message. So the size of a sync does not
-   * grow with the age of the cluster.
+   * Returns a filter that selects the entries to send to a peer, from the buckets that differ. Departed members pile up
+   * as a cluster gets older. To keep a sync small, the filter selects only the latest of them, and those that occur in
+   * the peer's message.
    */
   #neededBy(peer?: SyncMessage): (entry: Entry) => boolean {
     const { table } = this.#parts.state
@@ -264,8 +264,8 @@ export class TableSync {
     const latest = new Set([...table.gone].slice(-maxDeparted))
     const named = new Set(peer?.updates?.map(({ id }) => id))
     if (peer !== undefined) named.add(peer.id)
-    // Also send a departed member that has the same name as a live one, because it may have reserved that name (see
-    // `table/nameConflicts.ts`).
+    // Also send a departed member that has the same name as a live one. A departed member keeps its name until it fails
+    // a probe (see `table/nameConflicts.ts`), so the peer needs both entries to decide which member owns the name.
     const isRelevant = ({ state: { id } }: Entry) => named.has(id) || table.named(id).some(({ isGone }) => !isGone)
     return (entry) => differs(entry) && (latest.has(entry) || isRelevant(entry))
   }

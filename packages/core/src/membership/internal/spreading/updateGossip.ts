@@ -134,8 +134,8 @@ export class UpdateGossip {
 
   /**
    * Returns encoded updates that fit into the remaining `room` bytes of a datagram. Only live members get updates from
-   * the queue, because each returned update counts against its retransmit limit. A member that was declared dead a
-   * short time ago gets only the update about its own death.
+   * the queue, because each update is sent a limited number of times, and a copy to any other address would waste one
+   * of them. A member that was declared dead a short time ago gets only the update about its own death.
    */
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
     const { context, now, self, table } = this.#state

@@ -40,9 +40,10 @@ export class SwimDetector implements FailureDetector {
     this.#watching = watch && new Watching(state, settings, watch, {
       onOpened: (entry) => this.#probing.tryDatagram(entry),
       onRefused: (entry) => {
-        // Start the fast probe only if the member is not suspected, and has answered its last probe in time and in a
-        // datagram. Only then are missing acks a second piece of evidence besides the refusal. Otherwise the member may
-        // have been frozen already, or may be reachable only over connections.
+        // The member's port has refused a connection. If a fast probe (`refusalProbes.ts`) fails as well, the member is
+        // dead without a suspicion timeout. Start this probe only if the member is not suspected, and has answered its
+        // last probe in time and in a datagram. Otherwise missing acks prove nothing new: the member may have been
+        // frozen already, or may be reachable only over connections.
         const isNew = entry.state.status === "Alive" && this.#probing.hasAnsweredInTime(entry) === true
         if (isNew) this.#refusalProbes.witness(entry)
       }
@@ -88,8 +89,9 @@ export class SwimDetector implements FailureDetector {
   }
 
   onRefusal(entry: Entry): void {
-    // Skip the fast probe if the member has answered its last probe late, or only over a connection. Such a member gets
-    // the normal check during its suspicion timeout.
+    // Another node reports that the member's port refuses connections. Start a fast probe, unless the member has
+    // answered its last probe late, or only over a connection. Such a member gets the normal check during its suspicion
+    // timeout.
     if (this.#probing.hasAnsweredInTime(entry) !== false) this.#refusalProbes.follow(entry)
   }
 

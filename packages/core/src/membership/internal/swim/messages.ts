@@ -11,8 +11,8 @@ export const Ping = Schema.TaggedStruct("Ping", {
   /** A random number that identifies the probe. The ack echoes it. */
   nonce: Uint32.pipe(fieldId(1)),
   /**
-   * Name of the target, because another node may now have its address. If the sender knows the name at several
-   * addresses, this is a hash of the name and the address instead.
+   * Name of the target, because another node may now have its address. If the sender knows several members with this
+   * name, the field holds a hash of the target's name and address instead.
    */
   target: NodeId.pipe(fieldId(2)),
   table: TableHash.pipe(fieldId(3))

@@ -2,8 +2,8 @@
  * A fast codec for pings and acks, the most frequent messages of an idle cluster. This codec is ten times faster than
  * schema-based encoding.
  *
- * This codec writes the same bytes as the codec of `Message`. The codec of `Message` handles the rare forms of pings
- * and acks.
+ * This codec writes the same bytes as the codec that is derived from the schema `Message`. It leaves rare forms, such
+ * as a ping with a very long name, to that codec.
  *
  * ```text
  *  length  envelope  variant  kind     nonce        target              table

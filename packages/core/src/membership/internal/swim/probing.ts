@@ -142,7 +142,7 @@ export class Probing {
   // answering pings
   // ---------------------------------------------------------------------------
 
-  /** Answers a ping with an ack. A ping over a stream does not come here: it gets the result of `ackOf`. */
+  /** Answers a ping that has arrived in a datagram. For a ping over a stream, the detector calls `ackOf` directly. */
   onPing(from: Address, ping: typeof Ping.Type): void {
     const ack = this.ackOf(ping)
     if (ack === undefined) return
@@ -150,7 +150,10 @@ export class Probing {
     this.#listener.compareTables(from, ping.table)
   }
 
-  /** Returns the answer to a ping. Returns undefined if the ping is for another node that had this address before. */
+  /**
+   * Returns the answer to a ping. Returns undefined if the ping names another node, such as one that had this address
+   * before.
+   */
   ackOf({ nonce, target }: typeof Ping.Type): typeof Ack.Type | undefined {
     const { context, self, table } = this.#state
     if (target === context.id || target === hashedKeyOf(self)) return { _tag: "Ack", nonce, table: table.hash }
@@ -361,8 +364,9 @@ export class Probing {
   }
 
   /**
-   * Returns whether a member has answered its last probe in time and in a datagram. Only then is it a sign of a new
-   * failure if the member stops answering datagrams. Returns `undefined` before the first probe.
+   * Returns whether a member has answered its last probe in time and in a datagram. If so, unanswered pings now
+   * indicate a new failure, and not a member that was already slow or hard to reach. Returns `undefined` before the
+   * first probe.
    */
   hasAnsweredInTime(target: Entry): boolean | undefined {
     return this.#answeredInTime.get(target)
@@ -539,7 +543,7 @@ interface IndirectProbe {
 
 /**
  * Time until a nack is sent, in milliseconds. The nack must arrive before the requester decides whether the probe has
- * failed. With memberlist's timing, the nack would arrive one round trip too late.
+ * failed. A nack after the full `probeTimeout`, as in memberlist, would arrive one round trip too late.
  */
 const nackTimeout = ({ probeInterval, probeTimeout }: SwimSettings): number =>
   Math.min(probeTimeout, 0.8 * (probeInterval - probeTimeout))

@@ -22,9 +22,10 @@ import { sendPing } from "./probing.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /**
- * The timeout of a probe is divided into this many steps, and each step repeats the ping. The repetitions are necessary
- * because no suspicion timeout follows, so a few lost datagrams must not make the probe fail. The probe counts steps
- * instead of reading the clock, so that a pause of this process does not use up the timeout.
+ * The timeout of a probe is divided into this many steps, and each step repeats the ping. If the probe fails, the
+ * member is declared dead without a suspicion timeout. The repetitions make sure that a few lost datagrams cannot cause
+ * this. The probe counts steps instead of reading the clock, so that a pause of this process does not use up the
+ * timeout.
  */
 const steps = 20
 
@@ -36,7 +37,9 @@ interface Probe {
   readonly nonce: number
   readonly incarnation: number
   readonly isWitness: boolean
-  /** Whether this node sends only one ping, because all nodes of a large cluster would flood the member. */
+  /**
+   * Whether this node sends only one ping. In a large cluster, repeated pings from all nodes would flood the member.
+   */
   readonly isSingle: boolean
 }
 
@@ -101,9 +104,9 @@ export class RefusalProbes {
     if (isOver || !this.has(target) || step === steps) this.#probes.delete(target)
     if (isOver) return
     if (target.state.incarnation !== incarnation) {
-      // The member has a new incarnation, which ends this probe. But a witness starts over if the incarnation has
-      // arrived before the suspicion was sent. It is then not a refutation, and may be the last update of the killed
-      // process.
+      // The member has announced a new incarnation, which ends this probe. If this node is a witness and has not sent
+      // its suspicion yet, it starts a new probe. The announcement cannot be a refutation in that case, and may be the
+      // last message that the process sent before it was killed.
       if (isWitness && step <= suspicionStep) this.witness(target)
       return
     }

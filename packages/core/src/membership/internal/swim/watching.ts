@@ -21,8 +21,8 @@ import type { Entry } from "../table/memberTable.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /**
- * Shortest time between two choices of the watched members, in milliseconds. Without it, a node would keep opening
- * connections to new neighbors while many nodes join.
+ * Shortest time until the node chooses its watched members again, in milliseconds. Without this limit, a node would
+ * keep opening connections to new neighbors while many nodes join.
  */
 const choiceInterval = 500
 

@@ -126,8 +126,9 @@ export class Forgetting {
     this.#handlers.onForgotten(entry)
     if (!isListed || id === this.#state.context.id) return
     if (member !== undefined) this.#state.emit({ _tag: "Reaped", member })
-    // The removed member may have reserved its name, and so hidden a live member with the same name from users (see
-    // `nameConflicts.ts`). Publish the events for that live member now.
+    // Users see only one member for each name, and a dead member can keep its name for a while (see
+    // `nameConflicts.ts`). If the removed member has hidden a live member in this way, publish the events for the live
+    // member now.
     const next = table.ownerOf(id)
     if (next === undefined || next.isGone) return
     for (const event of eventsOf(next, undefined, next.member)) this.#state.emit(event)

@@ -26,8 +26,8 @@ export const bucketCount = bucketsSize / 4
 const maxAddressesPerName = 8
 
 /**
- * Two claims to the same name within this time, in milliseconds, count as simultaneous, because nodes may receive the
- * two updates in different orders. A member that returns after an absence shorter than this time keeps its name.
+ * Two claims to the same name count as simultaneous if they are at most this many milliseconds apart, because nodes may
+ * receive the two updates in different orders. Also, a member that returns within this time keeps its claim.
  */
 const sameTime = 3000
 
@@ -49,11 +49,11 @@ export class Entry {
    * same number.
    */
   claim = 0
-  /** Until this time, another claim of the name can count as simultaneous. */
+  /** Until this time, another member's claim to the same name can count as simultaneous with this member's claim. */
   contestableUntil = -Infinity
   /**
    * Whether the member is gone, but still reserves its name against later claims. The reservation ends when the member
-   * fails a probe. It exists because the update about the death or leave may be forged.
+   * fails a probe. Without it, an attacker could take over a name by forging the death or leave of its owner.
    */
   isReserved = false
   /** The node that started the latest suspicion of the member. */
@@ -198,7 +198,7 @@ export class MemberTable {
     return this.#gone
   }
 
-  /** The members in {@link gone} that have not left. */
+  /** The members in {@link gone} whose status is `Dead`. */
   get dead(): ReadonlySet<Entry> {
     return this.#dead
   }
@@ -258,7 +258,7 @@ export class MemberTable {
    *   same member.
    *
    * If no member is live, the highest incarnation wins. There is one exception to the first rule: a gone member that
-   * has reserved the name wins over a live member that has not claimed it earlier.
+   * still reserves the name (`isReserved`) wins over a live member whose claim is later or simultaneous.
    */
   ownerOf(id: string): Entry | undefined {
     let owner: Entry | undefined
@@ -341,8 +341,9 @@ export class MemberTable {
   }
 
   /**
-   * Returns the rank for a new claim to a name. It is higher than all earlier ranks, so an earlier claim wins until its
-   * member fails a probe. But if the claim is simultaneous with an earlier one, both have the same rank.
+   * Returns the rank for a new claim to a name. The lowest rank wins, and a new claim gets a higher rank than all
+   * earlier ones. So an earlier claim wins until its member fails a probe. The exception is a claim that is
+   * simultaneous with an earlier one: both get the same rank.
    */
   claimOf({ id, incarnation }: MemberState, now: number): number {
     const simultaneous = this.named(id).find(({ contestableUntil, state }) =>
@@ -440,8 +441,8 @@ const mixProfile = (hash: number, { incarnation, metadata, protocolVersion, vote
   mix(mix(hash, incarnation + 1), fnv1aBytes(metadata) * 512 + protocolVersion * 2 + (votes ? 1 : 0))
 
 /**
- * Returns the entries with one name that may be evicted: all except the earliest one that has reserved the name.
- * Otherwise many new claims could push this reservation out of the table.
+ * Takes the entries with one name, and returns those that may be evicted: all except the earliest one that reserves the
+ * name. Otherwise many new claims could push this reservation out of the table.
  */
 const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
   const [first] = named.filter((entry) => entry.isReserved).sort((a, b) => a.claim - b.claim)

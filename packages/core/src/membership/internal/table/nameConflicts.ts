@@ -19,8 +19,8 @@ const interval = 250
 const minProbeTime = 4 * interval
 
 /**
- * If a timer is late by more than this many milliseconds, unread answers may be waiting in the mailbox. The probe then
- * does not count as unanswered.
+ * If the timer of a probe is late by more than this many milliseconds, the probe does not count as unanswered. This
+ * node was then busy or paused, and may not have read the answer yet.
  */
 const tolerance = 125
 
@@ -92,7 +92,7 @@ export class NameConflicts {
     })
   }
 
-  /** Probes the members that have reserved a name, if a live member waits for this name. */
+  /** If a live member claims the name `id`, probes the gone members that still reserve this name. */
   checkReservations(id: string): void {
     for (const entry of this.#state.table.named(id)) {
       if (this.#reservations.has(entry) || !this.#isContested(entry)) continue
@@ -101,7 +101,7 @@ export class NameConflicts {
     }
   }
 
-  /** Returns whether a gone member has reserved its name, and a live member waits for this name. */
+  /** Returns whether a gone member reserves its name against a live member that claims the same name. */
   #isContested(entry: Entry): boolean {
     const { table } = this.#state
     return entry.isReserved && table.get(entry.key) === entry &&

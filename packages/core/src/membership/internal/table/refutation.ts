@@ -10,8 +10,8 @@ import { fromUpdate, isSameProfile } from "./memberUpdate.ts"
 import type { NameConflicts } from "./nameConflicts.ts"
 
 /**
- * Maximum number of refutations of an `Alive` within {@link window} milliseconds. Needing more refutations means that
- * another running process has this node's name and address.
+ * This node refutes an `Alive` about itself that it has not sent, but at most this many times within {@link window}
+ * milliseconds. If more such updates arrive, another running process has this node's name and address.
  */
 const maxRefutations = 3
 const window = 30_000

@@ -58,8 +58,9 @@ export class UpdateRules {
     const interpreted = this.#handlers.interpret(update, source, entry)
     if (interpreted === update) this.apply(update, age, encoded)
     else this.apply(interpreted, ageOf(interpreted))
-    // This node cannot tell when a member from a peer's table has claimed its name. It may have been long ago. So a
-    // later claim to this name must not count as simultaneous (see `claimOf` in `memberTable.ts`).
+    // If two members claim the same name within a few seconds, the table treats the claims as simultaneous (see
+    // `claimOf` in `memberTable.ts`). Turn this rule off for a member that was added by a sync. Such a member is new to
+    // this node, but may have had its name for a long time.
     const added = entry === undefined && source === "sync" ? table.get(keyOf(update)) : undefined
     if (added !== undefined) added.contestableUntil = -Infinity
   }
@@ -132,8 +133,8 @@ export class UpdateRules {
   }
 
   /**
-   * Ends the reservation that a dead or departed member has on its name, so that the name passes to the live member
-   * that has claimed it next (see `nameConflicts.ts`).
+   * Releases the name of a member that is dead or has left. Such a member keeps its name until it fails a probe (see
+   * `nameConflicts.ts`). The name now passes to the live member that has claimed it next.
    */
   #release(entry: Entry): void {
     const { table } = this.state

@@ -1,12 +1,14 @@
 /**
  * One connection of the link layer, from the first attempt to open it until its end.
  *
- * The bytes of a connection are divided into typed records: see `records.ts`. A connection combines the records of one
- * turn of the event loop into few writes.
+ * The bytes of a connection are divided into records, each with a type, a size and a body (`records.ts`). The side that
+ * has connected is the opener, and the other side is the acceptor. A connection combines the records of one turn of the
+ * event loop into few writes.
  *
- * A connection also notices a peer that has stopped answering. Its owner calls `tick` every 2 s, and each side answers
- * received bytes by the next tick, with a `Pong` if it has nothing else to send. So both sides see signs of life even
- * while a large message crosses a slow link, and an unused connection sends nothing.
+ * A connection also notices a peer that has stopped answering. `connections.ts` calls `tick` every 2 s. A side that has
+ * received bytes must send something by its next tick, and sends a `Pong` if it has nothing else. This also applies to
+ * the bytes of an incomplete record, so a sender gets signs of life even while its large message crosses a slow link. A
+ * `Pong` needs no answer, so an unused connection sends nothing.
  */
 import type { NonEmptyArray } from "effect/Array"
 import type * as Context from "effect/Context"
@@ -46,12 +48,12 @@ export interface Remote extends Peer {
   readonly welcome?: typeof Welcome.Type
 }
 
-/** A refusal that lasts until one of the two nodes gets another configuration. */
+/** A refusal because of different settings, such as another key. It lasts until one of the nodes is reconfigured. */
 export type Mismatch = Pick<Extract<Answer, { readonly _tag: "Refused" }>, "cause" | "isReady">
 
 export interface End extends Public.End {
   readonly mismatch?: Mismatch | undefined
-  /** Whether the host has answered that the peer is not there: its port is closed, or another node has it. */
+  /** Whether the host has answered that the peer is not there: its port is closed, or another node uses the port. */
   readonly isAbsent?: boolean | undefined
 }
 
@@ -156,7 +158,10 @@ export class Connection {
     return Effect.mapError(this.#writer!.writeAll(chunks), () => lost)
   }
 
-  /** Discards the frames that wait for the handshake, and keeps all other records. */
+  /**
+   * Discards the queued records of the type `Frame`, which stand in for datagrams, and keeps all other records. Call it
+   * before the handshake has ended.
+   */
   discardFrames(): void {
     const records = new RecordReader()
     for (const chunk of this.#queue.splice(0)) records.push(chunk)
@@ -204,8 +209,8 @@ export class Connection {
         }
         this.#hasHeard = true
         this.#awaitsAnswer = false
-        // Answer even an incomplete record, because the whole record can take minutes to arrive. Bytes of the size of a
-        // bare header are the exception: they can be a `Pong`, which needs no answer.
+        // Answer even an incomplete record, because the whole record can take minutes to arrive. The exception is if
+        // exactly one record header is unread, because that can be a `Pong`, which needs no answer.
         if (this.unread !== recordHeaderSize) this.#owesAnswer = true
         this.#runtime.onBytes(this, "in", this.unread - before)
         return this.read(maxSize)

@@ -2,9 +2,10 @@
  * All connections of a node. This module opens and accepts them, limits their number and their memory, and closes the
  * unused ones. `protocolConnections.ts` and `memberConnections.ts` decide what the connections carry.
  *
- * Each connection has a purpose, which its opener names in the handshake. The purposes form two groups with separate
- * limits. The group `protocols` has the node's own purposes, such as `control` for probes and `bulk` for large data.
- * The group `calls` has the purposes of `LocalNode.serve`, such as remote procedure calls.
+ * The node that connects is the opener, and the other one is the acceptor. Each connection has a purpose, which its
+ * opener names in the handshake. The purposes form two groups with separate limits. The group `protocols` has the
+ * node's own purposes, such as `control` for probes and `bulk` for large data. The group `calls` has the purposes of
+ * `LocalNode.serve`, such as remote procedure calls.
  */
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
@@ -45,9 +46,9 @@ const mebibyte = 1024 * 1024
 const idleTimeout = 60_000
 
 /**
- * TCP repeats an attempt to connect after this many milliseconds, and may then reach a restarted process of the peer.
- * So if a `bulk` connection takes this long to open, the node discards the frames that have waited for it. Their
- * messages state their own age, which would not include the waiting time.
+ * If a `bulk` connection takes this many milliseconds to open, the node discards the frames (the contents of datagrams)
+ * that were queued for it meanwhile. After this time, TCP repeats its attempt to connect, and may reach a restarted
+ * process of the peer. The messages in the frames state their own age, which would be too low by the waiting time.
  */
 const connectRetryDelay = 1000
 
@@ -61,8 +62,8 @@ const capacities = { opened: { protocols: 64, calls: 1024 }, accepted: { protoco
 const maxBufferedRequests = 32
 
 /**
- * Maximum size of a record on a `watch` connection, in bytes. The limit is small because even a node that is not a
- * member may open such a connection.
+ * Maximum size of a record on a `watch` connection, in bytes. Such a connection only serves to notice the end of a
+ * process. The limit is small because even a node that is not a member may open such a connection.
  */
 const maxWatchRecordSize = 1024
 
@@ -80,7 +81,7 @@ export interface Server {
 export interface Connections {
   /** The server for each purpose. */
   readonly servers: Map<string, Server>
-  /** Tells peers whether this node is ready. The owner of `Readiness` sets this function. */
+  /** Tells peers whether this node is ready. The node replaces this function once it has created its `Readiness`. */
   isReady: () => boolean
   /** Returns the open connections that this node has accepted for a purpose. */
   readonly accepted: (purpose: string) => ReadonlyArray<Connection>
@@ -92,8 +93,8 @@ export interface Connections {
   readonly open: (target: Target, handlers: Handlers) => Connection
   /**
    * Resets the connections of a member that was declared dead, except for `bulk` connections on which bytes still
-   * arrive. A large transfer on a slow link can delay probes until the member counts as dead. If that reset the
-   * connection, the transfer would never finish.
+   * arrive. A large transfer on a slow link can delay probes until the member counts as dead. If each such false death
+   * reset the connection, the transfer would never finish.
    */
   readonly disconnect: (member: Peer) => void
   /** Returns whether bytes have arrived on an open `bulk` connection with a member later than `time`. */
@@ -213,7 +214,8 @@ const makeTable = (
       const entry = entries.get(connection)
       if (direction === "in" && entry?.target.purpose === "bulk") entry.heardAt = now()
       if (entry === undefined || !isServingProtocols(entry)) return
-      // Count any byte as use of an accepted connection, because only its opener knows whether a request is still open.
+      // Treat an accepted connection as in use whenever any byte passes. Only the opener knows whether a request is
+      // still open.
       connection.wasUsed = true
       if (sizeOf(entry) > 64 * 1024) limitMemory()
     }
@@ -264,8 +266,9 @@ const makeTable = (
     if (isNeeded || connection.wasUsed) entry.usedAt = now()
     connection.wasUsed = false
     const unusedFor = now() - entry.usedAt
-    // Send the keep-alive after half of `idleTimeout`. The next tick can be a whole `idleTimeout` away, and the
-    // keep-alive must arrive before the acceptor closes the connection.
+    // If the connection must stay open without use, send a keep-alive once half of `idleTimeout` has passed. Waiting
+    // longer is not safe: the next tick can be a whole `idleTimeout` away, and the acceptor closes the connection after
+    // twice `idleTimeout`.
     if (handlers.isLasting === true && unusedFor >= idleTimeout / 2) return connection.send(RecordType.Ping, empty)
     if (unusedFor >= (side === "opened" ? 1 : 2) * idleTimeout) return connection.close(unused)
     handlers.onTick?.()

@@ -1,6 +1,6 @@
 /**
- * The handshake at the start of each connection, in which both ends tell each other their name and address.
- * `docs/protocol.md` specifies it.
+ * The handshake at the start of each connection, in which both ends tell each other their name and address. The opener
+ * is the node that connects, and the acceptor is the other one. `docs/protocol.md` specifies the handshake.
  *
  * ```text
  *  opener                  acceptor
@@ -36,16 +36,16 @@ import { RecordType } from "./records.ts"
 const maxFrameSize = 4096
 
 /**
- * Maximum size of the acceptor's answer, in bytes. It has additional room for the values from `Kernel.announce`, and
- * for their names at up to 4 bytes per character.
+ * Maximum size of the acceptor's answer, in bytes. It has additional room for the node's announcements (small named
+ * values), and for their names at up to 4 bytes per character.
  */
 const maxAnswerSize = maxFrameSize +
   announcementLimits.count * (4 * announcementLimits.nameLength + announcementLimits.size)
 
-/** The purpose of a connection that ends after its handshake: see `inquiry.ts`. */
+/** The purpose of a connection that only asks a node who it is, and ends after its handshake. */
 export const inquiryPurpose = "inquiry"
 
-/** The purpose of a connection that carries no messages: see `watches.ts`. */
+/** The purpose of a connection that carries no messages. Its end shows that the peer's process has ended. */
 export const watchPurpose = "watch"
 
 /** The identity of this node, and the operations of the node that a handshake needs. */
@@ -139,8 +139,9 @@ export class Handshake {
     return Effect.flatMap(this.#read(maxAnswerSize), ({ foreign, frame, message }) => {
       const { clusterName, drop, protocol } = this.#local
       const refusal = message?._tag === "Refusal" ? message : undefined
-      // If the refusal does not say whether the peer is ready, or cannot be decoded, assume that the peer is ready. A
-      // starting node then stays unready, which stops a deploy.
+      // If the refusal does not say whether the peer is ready, or cannot be decoded, assume that the peer is ready.
+      // That is the safe choice: a starting node that a ready peer refuses does not become ready itself, which stops a
+      // deploy.
       const isReady = refusal?.ready ?? true
       if (foreign === undefined && message !== undefined) {
         if (refusal === undefined) return Effect.succeed(message)
@@ -208,8 +209,8 @@ export class Handshake {
       const isKnown = directory === undefined ||
         (directory.nameAt(hello.address, true) === hello.id && parts(hello.address).host === host)
       const remote = { id: hello.id, address: hello.address }
-      // Challenge an unknown opener, and let the membership protocol decide on it. Skip this for a `watch` connection,
-      // which carries no messages. Its opener does not become a member.
+      // Challenge an unknown opener, and let the membership protocol decide on it. A `watch` connection needs neither
+      // step, because it carries no messages, and does not make its opener a member.
       if (!isKnown && hello.purpose !== watchPurpose) {
         const { self } = yield* this.#challenge()
         if (!(yield* admit(host, remote, self))) return yield* this.#refuse("Unverified")

@@ -17,7 +17,9 @@ const sender = { id: NodeId.pipe(fieldId(1)), address: Address.pipe(fieldId(2)) 
 /** The first message of the opener. */
 export const Hello = Schema.TaggedStruct("Hello", {
   ...sender,
-  /** `control`, `bulk`, `inquiry`, or a purpose of `LocalNode.serve`. */
+  /**
+   * What the connection carries: `control`, `bulk`, `inquiry`, `watch`, or a name that was given to `LocalNode.serve`.
+   */
   purpose: Schema.String.check(Schema.isMaxLength(256)).pipe(fieldId(3)),
   /** The name that the acceptor must have. */
   to: Schema.optionalKey(NodeId).pipe(fieldId(5)),

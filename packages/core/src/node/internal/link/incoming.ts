@@ -135,7 +135,10 @@ export class Receiver {
     if (route.isIdempotent) this.#seen.add(fingerprint)
   }
 
-  /** Decodes a request or a streamed message. Returns `undefined` if no protocol can handle it. */
+  /**
+   * Decodes a single message from a connection: a request, or a one-way message. Returns `undefined` if no protocol can
+   * handle it.
+   */
   request(remote: Remote, bytes: Uint8Array): Routed | undefined {
     if (this.#decoder.skips!(bytes, 0, bytes.length)) return undefined
     const request = this.#decoder.decode(bytes)
@@ -147,8 +150,8 @@ export class Receiver {
   }
 
   /**
-   * Warns only once per protocol version rather than per address, because an attacker can forge the address of a
-   * datagram.
+   * Warns about a frame with an unreadable protocol version. The rate limit of the warning is per version and not per
+   * address, because an attacker can forge the address of a datagram.
    */
   #warnOfVersion(from: Address, frame: Uint8Array): void {
     const version = versionOf(frame)

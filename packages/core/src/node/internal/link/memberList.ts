@@ -16,7 +16,8 @@ export class MemberList implements LiveMembers {
    */
   readonly #addresses = new Map<Address, number>()
   /**
-   * The hash that identifies each member in the header of its datagrams. `#senders` counts the members with each hash.
+   * `#hashes` has the hash that identifies each member in the header of its datagrams. `#senders` counts the members
+   * with each hash.
    */
   readonly #hashes = new Map<string, number>()
   readonly #senders = new Map<number, number>()
@@ -49,12 +50,12 @@ export class MemberList implements LiveMembers {
     return this.#addresses.has(address)
   }
 
-  /** Returns whether the datagrams of any member have this sender in their header. */
+  /** Returns whether `sender`, the hash in the header of a datagram, identifies any live member. */
   hasSender(sender: number): boolean {
     return this.#senders.has(sender)
   }
 
-  /** Returns whether the datagrams of this member have this sender in their header. */
+  /** Returns whether `sender`, the hash in the header of a datagram, identifies the member `id`. */
   isSender(id: string, sender: number): boolean {
     return this.#hashes.get(id) === sender
   }

@@ -56,8 +56,8 @@ const safeSize = 256
 const validity = 60_000
 
 /**
- * Minimum time between two probes that are added to large datagrams. The limit does not apply after large datagrams
- * were lost on any path.
+ * Minimum time between two probes that are added to large datagrams. This interval does not apply for a while after
+ * datagrams were lost on any path.
  */
 const sizeProbeInterval = 5000
 
@@ -76,8 +76,8 @@ const firstPause = 1000
 const lastPause = 30_000
 
 /**
- * How long the node looks for another address for a peer after the transport refuses to send to it. The node then logs
- * a warning.
+ * If the transport refuses to send to a peer, the node looks for another address of that peer for this long. If it
+ * finds none, it logs a warning.
  */
 const searchTime = 10_000
 
@@ -225,7 +225,8 @@ export class Paths {
       if (question.size > 0) this.#arrived(this.#path(from), question.size)
     }
     const path = this.#paths.size === 0 ? undefined : this.#paths.get(from)
-    // A peer that was unreachable is back, for example after a restart. Its path may be checked again without delay.
+    // If the sender was unreachable before, it is back now, for example after a restart. Its path may be checked again
+    // without delay.
     if (path !== undefined && (path.failures > 0 || this.isCut(from))) {
       path.failures = 0
       path.checkAt = this.#context.now
@@ -248,8 +249,8 @@ export class Paths {
   #doubt(path: Path, size: number): void {
     if (path.limit === 0 || path.refusal !== undefined) return
     path.next = Math.max(path.next, size)
-    // If the path has a size limit, check it without waiting for `checkAt`. That delay is meant for large probes, but
-    // small datagrams can start to get lost at any time.
+    // If the path has a size limit, check it without waiting for `checkAt`. That time only spaces out the checks with
+    // large probes, whereas this check must find out quickly whether small datagrams get lost too.
     if (path.limit < Infinity && !path.isChecking) this.#start(path, 0)
     else this.#begin(path, 0)
   }
@@ -268,21 +269,24 @@ export class Paths {
     this.#connected.set(address, true)
   }
 
-  // Records that a peer cannot be reached at its advertised address. The peer may have responded to a request at
-  // another address, so this asks the recent responders which address they advertise.
+  // Records that a peer cannot be reached at its advertised address. The same peer may have responded to a request at
+  // another address. To find out, the node asks each address in `#connected` which address it advertises.
   #missed(to: Address): void {
     this.senders.missed(to)
     if (!this.senders.isMissing(to)) return
     for (const address of this.#connected.keys()) if (this.#isUnknown(address)) this.#inquire(address)
   }
 
-  // Returns whether to ask a source if it is a missing peer. Skips the address of a live member, which cannot belong to
-  // the missing peer.
+  // Returns whether the node should ask a source which address it advertises, because it could be a missing peer. This
+  // is never the case if a live member has that address.
   #isUnknown(source: Address): boolean {
     return this.senders.isUnknown(source, this.#context.now) && this.#nameOf(source) === undefined
   }
 
-  /** Whether the node must call {@link sent} for each datagram. */
+  /**
+   * Whether the node currently checks every path that it uses, because datagrams were recently lost on one path. During
+   * this time, the link layer must call {@link sent} for each datagram.
+   */
   get isCautious(): boolean {
     return this.#context.now < this.#cautiousUntil
   }
@@ -337,8 +341,8 @@ export class Paths {
     const path = this.#path(from)
     if (!isOpener) {
       path.peerBypassedAt = now
-      // The peer uses a connection because its datagrams get lost. Check the path, because the datagrams of this node
-      // may get lost too.
+      // The peer has opened a connection because its datagrams get lost. Check the path, because the datagrams of this
+      // node may get lost too.
       if (now - path.arrivedAt >= validity) this.#doubt(path, this.#maxSize)
     }
     path.failures = 0
@@ -421,8 +425,8 @@ export class Paths {
   }
 
   /**
-   * Finds out whether a member sends its datagrams from this source. The source names its advertised address, and a
-   * probe to that address verifies the answer.
+   * Finds out whether a member sends its datagrams from this source. The node asks the source which address it
+   * advertises, and then verifies the answer with a probe to that address.
    *
    * @param maySend returns whether the source may get a datagram of this size
    */
@@ -449,8 +453,8 @@ export class Paths {
         const ack = { _tag: "PathAck", sender: address, nonce: message.nonce } as const
         this.#context.send(to, ack)
         if (this.#nameOf(to) !== undefined || this.#nameOf(message.sender) === undefined) return
-        // An unknown source claims to be a member. If both nodes are behind NAT, no answer reaches the source. So also
-        // answer at the advertised address, and verify the claim there.
+        // An unknown source claims to be a member. If both nodes are behind NAT, no answer reaches the source. So send
+        // the ack to the advertised address too, and check the path to that address to verify the claim.
         this.#context.send(message.sender, ack)
         return this.#doubt(this.#path(message.sender), 0)
       }
@@ -473,8 +477,8 @@ export class Paths {
     // ignore the answer if a different node now has this address
     if (sender !== path.to) return
     // If the ack comes from an address other than the advertised one, record that address as the peer's source. The
-    // nonce proves that the ack answers the probe. But a source address can be forged, so ignore it if it belongs to a
-    // member, or if it would replace a working detour.
+    // nonce proves that the ack answers the probe. But the source address can be forged. So do not record it if it is
+    // the address of a live member, or if the node already reaches the peer through a detour.
     const isFree = this.#nameOf(source) === undefined && this.senders.route(sender) === sender
     if (isFree && source !== sender && this.senders.advertised(source) !== sender) this.senders.learn(sender, source)
     this.senders.heard(sender)
@@ -523,8 +527,8 @@ export class Paths {
       path.isStreamed = false
       path.lost = undefined
       path.arrived = 0
-      // Look for another address of the peer if no connection reaches it soon. A NAT drops an attempt to connect
-      // without an answer, so the node does not wait for that attempt to time out.
+      // Look for another address of the peer if no connection reaches it soon. Do not wait for the connection to fail:
+      // a NAT drops the attempt silently, so it would fail only at its timeout.
       this.#context.setTimer(checkTime, () => {
         if (path.limit === 0 && !path.isStreamed) this.#missed(path.to)
       })

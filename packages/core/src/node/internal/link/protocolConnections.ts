@@ -24,7 +24,7 @@ const maxRequests = 256
 /** The node drops frames for a peer while this many bytes wait to be sent to it. */
 const maxUnsent = 1024 * 1024
 
-/** The same limit for streamed messages. */
+/** A connection takes no streamed messages while this many bytes wait to be sent on it. */
 const maxStreamed = 4 * 1024 * 1024
 
 /** A frame or a streamed message is never larger than a UDP datagram can be. */
@@ -38,8 +38,8 @@ export type Opening = (() => boolean) | undefined
 
 /**
  * The timeout for a request, in milliseconds. It grows by 1 ms for each byte of the request, and for each received byte
- * of the response. It only matters for a peer that sends keep-alives but no response, because a connection without any
- * answer ends sooner.
+ * of the response. The timeout only matters for a peer that sends keep-alives but no response. If the peer sends
+ * nothing at all, the connection ends sooner, after 10 s.
  */
 const responseTimeout = 30_000
 
@@ -99,7 +99,10 @@ export class ProtocolConnections {
    * even a peer that accepts no connections.
    */
   readonly #returns = new Map<string, Connection>()
-  /** The accepted connections that stay open after a request, whether or not frames have arrived on them. */
+  /**
+   * The accepted connections whose opener has asked for this node by name, and so keeps them open. Streamed messages
+   * use them if this node has no open connection of its own.
+   */
   readonly #accepted = new Map<string, Connection>()
   #count = 0
 

@@ -1,5 +1,6 @@
 /**
- * Divides the bytes of a connection into records.
+ * Divides the bytes of a connection into records. Some records contain a frame, which is a header followed by messages,
+ * as in a datagram.
  *
  * ```text
  *  0      1            5
@@ -13,8 +14,8 @@ import { magic } from "../../../internal/formatVersion.ts"
 
 export const RecordType = {
   /**
-   * A frame with one message of the handshake. The type is the magic byte of a frame, so an unencrypted connection
-   * begins with the same byte as an unencrypted datagram.
+   * A frame with one message of the handshake. The number of this type equals the first byte of every frame (`magic`),
+   * so an unencrypted connection begins with the same byte as an unencrypted datagram.
    */
   Handshake: magic,
   /** Asks the peer for a `Pong`. */
@@ -30,8 +31,8 @@ export const RecordType = {
   /** Bytes of a connection from `LocalNode.connect`. */
   Data: 6,
   /**
-   * A message from `KernelContext.stream`, and its attachment. Unlike `Frame`, it does not mean that datagrams fail to
-   * arrive.
+   * A one-way message that a protocol has chosen to send over a connection (`KernelContext.stream`), followed by
+   * optional raw bytes. Unlike a `Frame` record, it is no sign that datagrams fail to arrive.
    */
   Message: 7
 } as const

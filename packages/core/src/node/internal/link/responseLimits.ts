@@ -2,8 +2,9 @@
  * Limits the bytes that other hosts can make a node send, for all protocols. An attacker can forge the source address
  * of a datagram, so large responses would let the attacker flood a third party.
  *
- * A stranger is an address at which the node knows no member. A stranger gets at most as many bytes as it has sent, or
- * one probe. Members get larger responses within a quota.
+ * A stranger is an address at which the node knows no member. A stranger gets at most as many bytes as it has sent, and
+ * in addition one probe per minute, which tests whether a node exists there. Members get larger responses within a
+ * quota.
  */
 import type { Address } from "../../../Address.ts"
 import { RateLimit } from "../../../internal/rateLimit.ts"
@@ -49,7 +50,11 @@ export class ResponseLimits {
     return true
   }
 
-  /** Returns whether the node may ask the sender of the current datagram who it is. Saved credit does not count. */
+  /**
+   * Returns whether the node may ask the sender of the current datagram who it is. The question must not be larger than
+   * that datagram, or else it counts as the one probe per minute. Credit from earlier datagrams does not allow a larger
+   * question.
+   */
   allowsQuestion(to: Address, size: number, now: number): boolean {
     return size <= this.#unused ? this.allowsStranger(to, size, true, now) : this.#probes.take(to, 1, now)
   }

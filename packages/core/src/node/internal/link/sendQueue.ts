@@ -6,7 +6,8 @@ import type { Transport } from "../../../transport/Transport.ts"
 
 /**
  * Maximum number of datagrams that the node sends in one turn of the event loop. A process reads datagrams only between
- * two turns. A larger burst could overflow the kernel's receive buffer for another node in the same process.
+ * two turns. A larger burst could overflow the socket's receive buffer if the recipient is another node in the same
+ * process.
  */
 const sendsPerTurn = 16
 

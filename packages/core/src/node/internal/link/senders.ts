@@ -51,7 +51,10 @@ export class Senders {
     this.#missing.delete(from)
   }
 
-  /** Records that a peer answers neither datagrams nor connections at its advertised address. */
+  /**
+   * Records that a peer answers neither datagrams nor connections at its advertised address. The peer counts as missing
+   * only if it has never answered there.
+   */
   missed(to: Address): void {
     if (this.#heard.has(to)) return
     this.#forgetSource(to)

@@ -3,9 +3,9 @@
  * about a message although they have the same version of the wire format, or if a protocol of the application has
  * changed its schema.
  *
- * A short burst is not reported, because it can come from an old process during a deploy. This class has its own rule
- * for that instead of the option `Diagnosis.gracePeriod`. That option starts counting again after a pause of 15 s, so it
- * would miss a member that sends only one such message in each push-pull sync.
+ * A short burst is not reported, because it can come from an old process during a deploy. The general option for such a
+ * delay, `Diagnosis.gracePeriod`, does not fit here, because it starts counting again after a pause of 15 s. It would
+ * miss a member that sends only one such message in each periodic exchange of member tables.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
 import type { Warn } from "../../Status.ts"

@@ -1,6 +1,7 @@
 /**
  * Detects quickly that the process of a member has ended. A watch is an idle TCP connection to the member, which the
- * member's operating system closes when the process ends. See `DirectoryContext.watch`.
+ * member's operating system closes when the process ends. The membership protocol opens watches through
+ * `DirectoryContext.watch`.
  *
  * A watch carries no messages, because a firewall that rejects TCP answers any byte with a reset. That reset would look
  * like the end of the process.
@@ -56,8 +57,9 @@ export class Watches {
         isBusy: constFalse,
         isLasting: true,
         onOpen: () => {
-          // Send a `Ping` now. Otherwise the next tick would answer the handshake with a `Pong`, which expects no
-          // answer. A reset in reply to that `Pong` would look like the end of the process.
+          // Send a `Ping` now. A lost connection counts as the end of the process only if this side awaits no answer.
+          // Without the `Ping`, the connection would acknowledge the handshake 2 s later with a `Pong`, which awaits no
+          // answer. If a firewall replied to that `Pong` with a reset, the process would seem to have ended.
           connection.send(RecordType.Ping, empty)
           onEvent("Opened")
         },

@@ -50,8 +50,9 @@ const merge = (group: ReadonlyArray<Reported>): Problem => {
 }
 
 /**
- * Returns the problems that the nodes report. Leaves out the problems about network paths to or from a node with the
- * problem `Loopback`, because its address is the cause, and its peers are not to blame.
+ * Returns the problems that the nodes report. If a node listens only on a loopback address (the problem `Loopback`),
+ * leaves out the reports about network paths to or from that node. Its address is their cause, and its peers are not to
+ * blame.
  */
 export const reportedIn = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Reported> => {
   const hidden = new Set(compared.filter(({ kind }) => kind === "Loopback").flatMap(({ nodes }) => nodes))
@@ -91,8 +92,8 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
     // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.
     if (kind === "LeaseStoreFails" && stalled.has(reporter)) return false
-    // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. So its
-    // report is only a symptom.
+    // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. Its
+    // report of shards without an owner is therefore only a symptom.
     if (kind === "ShardsWithoutOwner") return !apart.has(reporter) && !rivals.has(reporter)
     return kind !== "NotReady" || !explained.has(reporter)
   }

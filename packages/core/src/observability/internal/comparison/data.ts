@@ -12,8 +12,8 @@ const hasRecent = ({ events, writtenAt }: Status.Document, kinds: ReadonlyArray<
   events.some(({ at, kind }) => writtenAt - at < settlingTime && kinds.includes(kind))
 
 /**
- * Returns whether all live members have sent a document, and neither members nor shards have changed recently.
- * Otherwise a shard without an owner may only be moving to another node.
+ * Returns whether all live members have sent a document, and neither members nor shards have changed recently. If this
+ * is not the case, a shard without an owner may only be moving to another node.
  */
 const isQuiet = (documents: Documents): boolean => {
   const names = new Set(namesOf(documents))

@@ -3,7 +3,9 @@ import type * as Status from "../../../node/Status.ts"
 
 export type Documents = ReadonlyArray<Status.Document>
 
-/** A cluster may take this many milliseconds to settle after a node has started or stopped. */
+/**
+ * After a node has started or stopped, the nodes may disagree for this many milliseconds without it being a problem.
+ */
 export const settlingTime = 10_000
 
 export const isLive = ({ status }: Status.Document["members"][number]): boolean =>

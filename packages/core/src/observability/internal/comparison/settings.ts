@@ -102,8 +102,9 @@ const checkLoopback = (documents: Documents): Array<Status.Problem> => {
   const onBadLinks = new Set(
     documents.flatMap(({ name, problems }) => problems.filter(isAboutPath).flatMap(({ nodes }) => [name, ...nodes]))
   )
-  // Also count a node with reports about broken links. Having remote members is no proof that it can be reached,
-  // because it can join over the connections that it opens itself.
+  // A node counts as unreachable if it has no live member on another machine, or if any report about a broken link
+  // involves it. Members on other machines alone do not prove that it can be reached, because it can join over the
+  // connections that it opens itself.
   const isHidden = ({ members, name }: Status.Document) =>
     onBadLinks.has(name) || !members.some((one) => isLive(one) && remote.has(one.name))
   const hidden = documents.filter((document) => isLocal(document) && isSettled(document) && isHidden(document))
@@ -119,9 +120,9 @@ const checkLoopback = (documents: Documents): Array<Status.Problem> => {
 /**
  * Finds the nodes that advertise an address at which they cannot be reached.
  *
- * Such a node can still work over the connections that it opens itself, so its peers may report only blocked UDP. A
- * node behind NAT also advertises an address that is not its own (`ownsAddress` is "no"). But that node accepts
- * connections from its peers, which tells the two cases apart.
+ * Such a node can still work over the connections that it opens itself, so its peers may report only blocked UDP. The
+ * setting `ownsAddress: "no"` says that the advertised address is not the node's own, but that is also true of a
+ * correctly configured node behind NAT. The difference is that the node behind NAT accepts connections from its peers.
  */
 const checkAddresses = (documents: Documents): Array<Status.Problem> => {
   const problems = documents.flatMap(({ problems }) => problems)

@@ -24,7 +24,7 @@ const maxBaseline = 2000
 /** Maximum number of readings for one member. */
 const maxReadings = 8
 
-/** The origin stops repeating an implausibly slow query once it has this many readings: see `isDoubtful`. */
+/** The origin repeats a query whose round trip was implausibly slow, until it has this many readings. */
 const maxRepeats = 4
 
 const roundTripOf = ({ answeredAt, askedAt }: Reading): number => answeredAt - askedAt
@@ -39,7 +39,7 @@ const middleOf = ({ answeredAt, askedAt }: Reading): number => (askedAt + answer
  * ack at 50 ms and a round trip of 20 ms give an arrival at 40 ms.
  *
  * Without an ack, two readings show how fast the member's clock runs. The estimate extrapolates from them to the time
- * at which `held` was 0.
+ * at which `held` was 0. For example, if `held` is 100 at 300 ms and 400 at 600 ms, the canary has arrived at 200 ms.
  */
 export class Arrival {
   /** The time at which the origin has learned that the member has the canary. */
@@ -84,8 +84,8 @@ export class Arrival {
   }
 
   /**
-   * Whether the origin should measure the round trip again at once. The canary and its ack have already made a round
-   * trip, so a much slower query has probably waited for a busy process.
+   * Whether the origin should measure the round trip again at once. The canary and its ack together have made one round
+   * trip. If the query took over 25% longer than that, it has probably waited for a busy process.
    */
   get isDoubtful(): boolean {
     return this.#readings.length < maxRepeats && (this.#roundTrip() ?? 0) > 1.25 * this.#confirmedAt!
@@ -98,8 +98,8 @@ export class Arrival {
     const prompt = this.#prompt()
     if (prompt.length === 0) return 0
     const { askedAt, held } = prompt[0]!
-    // The baseline is the time between two readings. Make it as long as the time that the estimate extrapolates,
-    // because a shorter baseline would magnify the jitter of the network.
+    // The baseline is the time between two readings. Make it as long as `held`, which is how far back the estimate must
+    // extrapolate, because a shorter baseline would magnify the jitter of the network.
     const baseline = Math.min(maxBaseline, Math.max(minBaseline, held))
     const dueAt = Math.max(this.#confirmedAt!, askedAt + baseline)
     if (prompt.at(-1)!.askedAt >= dueAt) return Infinity

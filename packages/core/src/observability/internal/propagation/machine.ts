@@ -69,8 +69,8 @@ export class PropagationMachine implements KernelMachine<Message> {
 
   start(): void {
     const { interval } = this.#options
-    // Delay the first canary by a random time. Most nodes then get the canary of the node with the lowest name first,
-    // and never send their own.
+    // Delay the first canary by a random time. Only the node with the lowest name should measure. With the delay, most
+    // nodes get a canary from a lower name before their own is due, and so never send one.
     if (interval !== Infinity) this.#repeat(interval * (1 + this.#context.random.nextDoubleUnsafe()))
   }
 
@@ -176,7 +176,10 @@ export class PropagationMachine implements KernelMachine<Message> {
     })
   }
 
-  /** Relays only a message that comes from its author, so that no message passes two relays. */
+  /**
+   * Forwards a query or a reply to the member `to`, but only if it has come directly from the node that created it. So
+   * no message passes two relays.
+   */
   #relay(message: CanaryQuery | CanaryReply, isFromAuthor: boolean, to: string): void {
     const recipient = this.#context.members.get(to)
     if (isFromAuthor && recipient !== undefined) this.#context.send(recipient.address, message)

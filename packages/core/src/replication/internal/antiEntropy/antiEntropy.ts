@@ -75,7 +75,7 @@ export class AntiEntropy {
    * changes.
    */
   readonly #equalPairs = new RecentMap<string, { readonly own: number; readonly theirs: number }>(maxPairs)
-  /** The time at which this node has last ended a session of its own, by collection and peer. */
+  /** The end time of the last session that this node has opened, by collection and peer. */
   readonly #endedAt = new RecentMap<string, number>(maxPairs)
   #rotation = 0
   /** A hash of the writes that this node had when it made its last summary. */
@@ -102,7 +102,7 @@ export class AntiEntropy {
     if (summary !== undefined) node.send(to, summary)
   }
 
-  /** Whether any datagram can carry a summary. */
+  /** Whether a summary may go to any member, and can therefore be added to a datagram that is being sent anyway. */
   get canPiggyback(): boolean {
     return this.#context.selector.acceptsAnyPeer === true
   }
@@ -114,9 +114,9 @@ export class AntiEntropy {
   piggyback(room: number, to: Address): Uint8Array | undefined {
     const { members } = this.#context.node
     if (!this.canPiggyback || !members.hasAddress(to)) return undefined
-    // In a cluster with zones, do not piggyback if there were writes since the last summary. A write that is still in
-    // transit would cause a useless session, possibly with another zone. So a busy node lets its peer selector choose
-    // the recipient.
+    // In a cluster with zones, do not piggyback if there were writes since the last summary. The recipient of the
+    // datagram may be in another zone, and would open a useless session if a write is still in transit. The node sends
+    // a separate summary instead, to the peer that its peer selector chooses.
     if (members.zone !== undefined && this.#summarized !== this.#hashWrites()) return undefined
     const summary = this.#nextSummary(room)
     return summary && codecOf(Message).encode(summary)
@@ -183,21 +183,26 @@ export class AntiEntropy {
       if (isPeerEmpty && collection.entries.index.size > 0) offered.push(own)
       else this.open(collection, peer)
     }
-    // also answer a peer whose clock is wrong or unconfirmed, so that it can check its clock
+    // Also answer if the peer's clock differs from this node's, or if no other clock has confirmed it yet
+    // (`tentative`). The answer contains this node's time, with which the peer can check its clock.
     const needsClock = collections.length > 0 && (isClockDifferent || tentative)
     if (offered.length > 0 || needsClock) this.#context.node.send(peer.address, this.#summary(offered))
   }
 
   /**
    * Called when a member is reported alive. Allows new sessions with peers that have equal entries but a different
-   * version vector. A node adopts the vector of a peer only as far as a second member confirms it, and a new member can
-   * confirm only the vectors that arrive after it has appeared.
+   * version vector. Such sessions may be useful now. A node adopts the times in a peer's vector only if a second member
+   * confirms them, and the new member may be that second member. But it can confirm only the vectors that arrive after
+   * it has appeared, so the vectors must be sent again.
    */
   onAlive(): void {
     this.#equalPairs.clear()
   }
 
-  /** Sends a summary to some peers, because they may now accept entries that they refused before. */
+  /**
+   * Ends all pauses, and sends a summary to `count` peers. Called when a collection was opened or a clock has changed,
+   * because entries that were refused before may then be accepted.
+   */
   sendSummaries(count = defaultSummaryCount): void {
     this.#pauses.clear()
     this.#collectionPauses.clear()
@@ -226,9 +231,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Opens a session with a peer whose own session has shown that this node lacks writes. This happens at most once per
-   * interval. Two nodes can each appear to be behind the other until a third member confirms their version vectors.
-   * Without the limit, they would open sessions in turn without a pause.
+   * Opens a session with a peer, after a session that the peer has opened has shown that this node lacks writes. The
+   * node does so at most once per interval. Two nodes can each appear to be behind the other until a third member
+   * confirms their version vectors. Without the limit, they would open sessions in turn without a pause.
    */
   openInReturn(collection: CollectionState, peer: Member): void {
     const { now, settings: { antiEntropy } } = this.#context

@@ -21,8 +21,8 @@ export type SessionMessage = Of<"SessionOpen" | "ReconcileRequest" | "SessionClo
 export class Responder {
   readonly #context: ReplicaContext
   /**
-   * Called if the peer has observed writes that this node lacks. The peer may know that some of this node's entries
-   * were deleted. To learn about those deletes, this node must open a session itself.
+   * Called if the peer has observed writes that this node lacks. Those writes may have deleted some of this node's
+   * entries. To learn about such deletes, this node must open a session itself.
    */
   readonly #onBehind: (collection: CollectionState, peer: Member) => void
 
@@ -100,7 +100,8 @@ export class Responder {
       if (!isMalformed) collection.refuseMalformed(peer)
       return undefined
     }
-    // this cannot overwrite entries in `response`, because a request never sends and asks for entries at the same time
+    // Put the reports into the response's fields for entries. If there are reports, those fields are unused, because a
+    // request that sends entries never also asks for entries.
     return deleted.count === 0 ? response : { ...response, ...deleted.packed() }
   }
 
@@ -108,8 +109,9 @@ export class Responder {
     const { instance, missed } = collection.entries.index
     const received = message.versions && collection.readVersions(message.versions, from.id)
     if (message.versions !== undefined && received === undefined) return undefined
-    // The peer omits the rows of its vector that it expects this node to have. If those rows have changed during the
-    // session, `theirs` is undefined, and a later session transfers the vector.
+    // The peer omits the rows of its version vector that were equal at both nodes, and this node fills them in from its
+    // own vector. If this node's rows have changed during the session, that fails: `theirs` is undefined, and a later
+    // session transfers the vector.
     const theirs = received && completeVersions(received, message.versionsHash, collection.writes.committed)
     if (theirs !== undefined) {
       const watermark = timeOfField(message.watermark)

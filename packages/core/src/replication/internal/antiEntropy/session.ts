@@ -42,7 +42,10 @@ export const envelopeSize = 512
 /** Maximum number of deleted entries that a node reports in one session. The next session reports the others. */
 const maxDeleted = 8192
 
-/** Maximum number of open requests in a session. The peer answers the next ones while this node merges a response. */
+/**
+ * Maximum number of open requests in a session. With several open requests, the peer can prepare further responses
+ * while this node merges one.
+ */
 const maxOpen = 4
 
 /**
@@ -97,7 +100,8 @@ export class Session {
    * The reason why the two copies may still differ after the session:
    *
    * - `Restarted`: the peer has opened the collection again during the session.
-   * - `Premature`: this node has refused entries before it could check its own clock.
+   * - `Premature`: this node has refused entries before it had compared its clock with those of the members. The
+   *   refusal may be a mistake, because the clock may be wrong.
    * - `Refused`: the peer has refused entries.
    * - `Missed`: one of the nodes no longer had an entry that it was to transfer.
    */
@@ -122,8 +126,9 @@ export class Session {
   #hasPostponed = false
 
   /**
-   * @param mode the direction in which entries travel. If it is given, it changes in only one case: `push` becomes
-   * `pushPull` if the peer may still have entries that this node has deleted. Default: the mode of anti-entropy
+   * @param mode the direction in which entries travel. A given mode changes during the session in only one case: `push`
+   *   becomes `pushPull` if the peer may still have entries that this node has deleted. Default: the mode of
+   *   anti-entropy
    */
   constructor(
     context: ReplicaContext,

@@ -86,8 +86,8 @@ export class MemberClocks {
 
   /** Records the clock of a member. */
   receive(member: string, clock: number, isTentative: boolean): void {
-    // If this clock is wrong, forget the other wrong clocks that may belong to the same member. Otherwise a member that
-    // restarts under a new name would count twice.
+    // If the received clock is wrong, forget the other wrong clocks that may come from the same computer. Otherwise a
+    // member that restarts under a new name would count twice.
     for (const [id, other] of this.#isNear(clock, this.latest) ? [] : this.#samples) {
       if (!this.#isNear(other.clock, this.latest) && !this.#members.areIndependent(id, member)) this.#samples.delete(id)
     }
@@ -122,7 +122,8 @@ export class MemberClocks {
       if (this.#agree(clocks, this.#own)) this.isTentative = false
     } else {
       if (now - this.#knownAt >= sampleTimeout) this.isTentative = false
-      // keep using the time that was last agreed with other members
+      // Too few clocks are known. While the node's own clock is still tentative, keep the previous time instead of
+      // switching to that clock.
       if (this.isTentative) return
     }
     const counted = this.isTentative && this.#isConfirmed ? clocks : [...clocks, this.#own]

@@ -1,6 +1,6 @@
 /**
- * The hybrid logical clock of a node's replicas. The clock uses the time on which the clocks of the members agree: see
- * `memberClocks.ts`.
+ * The hybrid logical clock of a node's replicas. The clock follows this node's wall clock, or the median of the
+ * members' clocks if those show that the wall clock is wrong (`memberClocks.ts`).
  */
 import { ahead, maxCounter, next } from "../../../internal/hybridLogicalClock.ts"
 import type { KernelContext } from "../../../node/kernel.ts"
@@ -34,8 +34,8 @@ export class ReplicaClock {
   }
 
   /**
-   * Returns the time `millis` milliseconds ago. If the clocks of the members disagree, the function uses the earlier
-   * time, so that no data is removed too early.
+   * Returns the time `millis` milliseconds ago. If the clocks of the members are split evenly between two times, the
+   * function counts from the earlier one, so that no data is removed too early.
    */
   ago(millis: number): Time {
     return atMillis(this.members.earliest + this.#node.now - millis)
@@ -67,7 +67,8 @@ export class ReplicaClock {
 
   /**
    * Returns whether a time is so far ahead that it must come from a wrong clock. A correct clock can be ahead by up to
-   * twice `maxClockSkew`: once from its own skew, and once from advancing to a received time.
+   * twice `maxClockSkew`: a member's wall clock can be ahead by that much, and the member also accepts and follows
+   * times that are ahead of its wall clock by that much again.
    */
   isWrong(time: Time): boolean {
     return ahead(time, this.now) > 2 * this.#maxSkew

@@ -43,7 +43,10 @@ const entryOverhead = 256
 /** Number of entries that are restored in one step, which takes a few milliseconds. */
 const maxRestored = 1024
 
-/** Number of incarnations from which a process chooses at random if its clock is behind its store. */
+/**
+ * A process normally uses the current time as its incarnation. If its store has an equal or higher incarnation, the
+ * process chooses at random among this many incarnations above the stored one.
+ */
 const incarnationSpread = 2 ** 16
 
 /** Entries may expire up to this many milliseconds late, so that one timer can remove several entries. */
@@ -58,7 +61,7 @@ export class CollectionDriver {
   #recovered = 0
   #damaged = 0
   #isClosed = false
-  /** Whether a timer for the next rumor is set. New writes wait for this timer. */
+  /** Whether a timer for the next rumor is set. New writes are published only when this timer fires. */
   #isBatching = false
   #storedHash = 0
   /** The time at which the expiry timer will fire. */
@@ -152,7 +155,8 @@ export class CollectionDriver {
     for (let left = maxRestored; left > 0; left--) {
       const { done, value } = records.next()
       if (done === true) {
-        // do not use the stored version vector if entries are missing, because it would claim that this node has them
+        // Do not use the stored version vector if entries are damaged, because the vector would claim that this node
+        // has those entries.
         if (versions !== undefined && this.#damaged === 0) collection.writes.restore(versions)
         collection.tombstones.remembered.finishRestore()
         collection.takeChanges()
@@ -169,7 +173,8 @@ export class CollectionDriver {
 
   #result(): OpenResult {
     const { entries, name, persistence, replica: { incarnation } } = this.collection
-    // refuse to open the collection, because the next commit would overwrite the stored CRDT
+    // If a stored CRDT could not be decoded, refuse to open the collection. Otherwise the next commit would overwrite
+    // the stored state.
     if (this.#damaged > 0 && !entries.isMap && persistence !== undefined) {
       return {
         _tag: "Refused",
@@ -283,11 +288,12 @@ export class CollectionDriver {
     const size = encoded?.length ?? Infinity
     if (encoded === undefined || size > limits.maxValueSize) return tooLarge("value", size, limits.maxValueSize)
     let merged = (held === undefined ? 0 : held.size - key.length) + size
-    // the size is an estimate, so calculate the exact size near the limit
+    // The sum of the two sizes is only an upper estimate. If it exceeds the limit, calculate the exact size.
     if (held !== undefined && merged > limits.maxValueSize) {
       merged = kind.states.encode(kind.states.merge(held.state, delta))?.length ?? Infinity
       entries.encode(held)
-      // accept an update that makes the state smaller, because a merge may have made the state too large
+      // Accept an update that makes the state smaller, even if the state stays above the limit. A merge with the state
+      // of a peer may have made it too large.
       const isSmaller = key.length + merged < held.size
       if (merged > limits.maxValueSize && !isSmaller) return tooLarge("value", merged, limits.maxValueSize)
     }
@@ -307,8 +313,10 @@ export class CollectionDriver {
   }
 
   /**
-   * Frees the space that ended processes take in the version vector and in a CRDT: see `retirement.ts`. The function
-   * ignores the size limit when it writes, because a full CRDT must be able to shrink.
+   * Frees the space that ended processes take. The function removes their rows from the version vector. In a CRDT, it
+   * also takes the next step of their retirement (`retirement.ts`): it writes a *seal*, which tells old replicas to
+   * stop writing, or finally removes their metadata. The function ignores the size limit when it writes, because a full
+   * CRDT must be able to shrink.
    */
   retire(): void {
     const { entries, pruning, kind, limits, retirement } = this.collection
@@ -359,7 +367,8 @@ export class CollectionDriver {
     for (const [peer, count] of tombstones.takeDrops()) {
       this.#context.emit({ _tag: "Dropped", collection: name, peer, count })
     }
-    // the step itself may have written an entry again, and this write must be published as well
+    // Publish writes that the application has not made. The node writes an entry again by itself if a peer has wrongly
+    // reported the entry as deleted.
     if (!this.#isBatching && !collection.batch.isEmpty) this.#publish()
     this.stability.flush()
     if (persistence === undefined) return
@@ -394,7 +403,8 @@ export class CollectionDriver {
 }
 
 /**
- * Hashes the version vector and the watermark. If the hash changes, a commit is necessary even if no entry has changed.
+ * Hashes the version vector and the watermark, which is the time of the latest removed tombstone. If the hash changes,
+ * a commit is necessary even if no entry has changed.
  */
 const metadataHash = ({ tombstones: { watermark }, writes }: CollectionState): number =>
   mix(mix(writes.observed.hash, watermark.millis), watermark.counter)
@@ -411,7 +421,10 @@ function* recordsOf(
   }
 }
 
-/** Returns the record to store for a key: its entry, or else its dropped entry, or else its remembered delete. */
+/**
+ * Returns the record to store for a key. That is the key's entry, if it has one. Otherwise it is the entry that was
+ * dropped because a peer reported it as deleted, or else the version of the key's removed tombstone.
+ */
 const recordOf = (
   { entries, tombstones: { dropped, remembered } }: CollectionState,
   id: string,

@@ -89,8 +89,8 @@ export class CollectionHandle {
   }
 
   /**
-   * Returns whether this node has no data that other members may need. A durable collection without entries is not
-   * empty if it has had deletes, because it knows which writes were deleted.
+   * Returns whether this node has no data that other members may need. A durable collection that has had deletes never
+   * counts as empty, even without entries, because other members may need to learn which writes were deleted.
    */
   isEmpty(): boolean {
     const { collection } = this
@@ -103,7 +103,10 @@ export class CollectionHandle {
     return this.collection?.writes.observed.get(this.collection.replica.key)
   }
 
-  /** Returns how this copy compares with those of the peers: see `digest` and `lag` in `Status.Document`. */
+  /**
+   * Returns two values for the status document. `digest` is a checksum of the entries, which is equal for equal copies.
+   * `lag` says for how many milliseconds this copy has differed from those of the peers.
+   */
   compare(now: number): { readonly digest: string; readonly lag: number } | undefined {
     if (this.collection === undefined) return undefined
     const { entries, lag } = this.collection
@@ -127,7 +130,10 @@ export class CollectionHandle {
     this.#driver?.collection.receiveRumor(batch, origin, publishedAt)
   }
 
-  /** Reports the progress of a write, and continues to do so after a restart. Call {@link unwatch} at the end. */
+  /**
+   * Reports how far a write has spread among the members, and continues to do so after a restart. Call {@link unwatch}
+   * at the end.
+   */
   watch(version: Version, onProgress: (progress: Progress) => void): void {
     this.#watches.set(onProgress, version)
     this.#driver?.stability.watch(version, onProgress)

@@ -84,7 +84,10 @@ export class CollectionState {
   readonly persistence: Persistence | undefined
   /** Local writes waiting to be published. */
   readonly batch: WriteBatch
-  /** Decides when this node can retire former writers. Undefined unless the collection is a CRDT. */
+  /**
+   * Decides when this node can remove the metadata of ended processes from a CRDT. Undefined unless the collection is a
+   * CRDT.
+   */
   readonly retirement: Retirement | undefined
   readonly lag = new Lag()
   /** The id of this node's replica, which is part of the version of each write. */
@@ -100,8 +103,8 @@ export class CollectionState {
   readonly #publish: (batch: Uint8Array) => void
   /**
    * {@link rewriteTimestamps} rewrites entries under a new replica id. This map links each former id to the last of the
-   * new writes. Once that write is stable, the former replica's writes that are later than `after` also count as
-   * stable.
+   * new writes. The application may still wait for a write of the former replica to become *stable*, which means that
+   * all live members have it. If that write is later than `after`, it counts as stable as soon as the linked write is.
    */
   readonly #successors = new RecentMap<string, Dot & { readonly after: Time }>(maxSuccessors)
   readonly #known: KnownReplicas = {
@@ -121,9 +124,10 @@ export class CollectionState {
     this.limits = limits
     this.entries = new Entries(name, kind, limits, context.random, context.clock)
     this.writes = new ObservedWrites(isDurable)
-    // A map with deletes keeps more old rows in its version vector. A durable map that has never been compared with a
-    // peer keeps them too, even without deletes. The reason is that its node may run alone on a copy of a store, delete
-    // a key later, and then meet the original cluster.
+    // A map with deletes keeps more rows of ended processes in its version vector, so that it does not mistake their
+    // late writes for deleted ones. A durable map that has never been compared with a peer keeps these rows too, even
+    // without deletes. Its node may be running alone on a copy of a store, and may later delete a key and then meet the
+    // original cluster.
     const mayBeCopy = (): boolean => isDurable && this.entries.isMap && !this.pruning.hasCompared
     this.pruning = new VectorPruning(context, this.writes, () => this.hasDeletes || mayBeCopy())
     const onCommitted = (versions: VersionVector): void => {
@@ -310,7 +314,8 @@ export class CollectionState {
   }
 
   /**
-   * Limits the remaining lifetime of an entry to its time to live. If the entry has expired, the result has no value.
+   * Returns an entry whose remaining lifetime is at most its full time to live. If the entry has expired, the result
+   * has no value.
    */
   #present(entry: VersionedValue): VersionedValue {
     const { now } = this.#context
@@ -356,9 +361,10 @@ export class CollectionState {
   /**
    * Merges the CRDT state of a peer into this node's state.
    *
-   * There is one special case. A process whose clock is behind can start with an incarnation that the cluster has
-   * already retired (`retirement.ts`), and write before it meets a peer. The merge would lose those writes. So the node
-   * switches to a new incarnation, and repeats the writes under it.
+   * There is one special case. A process takes its incarnation from its clock. If that clock is behind, the incarnation
+   * can be one that the cluster has already *retired*, so that merges ignore its writes (`retirement.ts`). The process
+   * may write before it meets a peer and finds out. The merge would lose those writes. So the node switches to a new
+   * incarnation, and repeats the writes under it.
    */
   #mergeStates(states: States<unknown>, own: unknown, theirs: unknown): unknown {
     const merged = states.merge(own, theirs) as State<unknown>
@@ -398,7 +404,8 @@ export class CollectionState {
       return true
     }
     const { clock, now } = this.#context
-    // if the wall clock was set back, the remaining lifetime of entries must not increase
+    // The store holds expiry times as wall-clock times. If the wall clock was set back, subtract the difference, so
+    // that the entries do not live longer.
     const ahead = Math.max(0, clock.last.millis - clock.now)
     const base = -clock.offset - ahead
     const dropped = unpackDropped(record, this.#known, base)
@@ -420,8 +427,8 @@ export class CollectionState {
     const settled = lifetime === undefined || this.persistence === undefined
       ? lifetime
       : { ...lifetime, settledAt: now + lifetime.timeToLive }
-    // Assume that this write has replaced an entry without a time to live (`shadowsPermanent`), because the store does
-    // not show whether it did.
+    // The store does not show whether this write has replaced an entry without a time to live. Assume that it has
+    // (`shadowsPermanent`), so that the node remembers the key as deleted after the write has expired.
     this.entries.put(id, this.#present({ ...entry, lifetime: settled && { ...settled, shadowsPermanent: true } }))
     return true
   }
@@ -495,8 +502,8 @@ export class CollectionState {
   }
 
   /**
-   * Adopts those parts of a peer's version vector that other members confirm. Call this function only if this node has
-   * all of the peer's entries.
+   * Merges a peer's version vector into that of this node, but only the times that can be trusted: usually a second
+   * member must have reported them too. Call this function only if this node has all of the peer's entries.
    */
   adopt(peer: string, versions: VersionVector, watermark: Time): void {
     const { clock, members } = this.#context
@@ -504,10 +511,12 @@ export class CollectionState {
     const confirmed = this.writes.confirm(peer, versions, now, members, this.replica)
     const last = this.writes.observed.get(this.replica.key)
     const row = confirmed.get(this.replica.key)
-    // another process has written under the id of this replica, so this node continues as a new replica
+    // If the peer knows a later write of this replica than this node has made, another process has used the same
+    // replica id. This node then continues under a new id.
     if (isAfter(row, later(last, confirmed.floor)) && clock.tooFarAhead(row) === 0) this.#renew()
     this.tombstones.watermark = timeOf(later(this.tombstones.watermark, earlier(watermark, now)))
-    // cap the times, because a time in the future would make this node ignore later writes
+    // Ignore times that are too far in the future. Otherwise this node would treat writes that it has yet to receive as
+    // already observed.
     this.writes.adopt(confirmed, clock.maxTime)
     this.pruning.compared()
   }

@@ -12,6 +12,9 @@
  *  metadata: 1 · kind · watermark · clock · replica · version vector
  * ```
  *
+ * A *dropped* entry was removed because a peer reported it as deleted. The `deleted` record is a *remembered delete*:
+ * the version of a tombstone, which the node keeps after it has removed the tombstone.
+ *
  * Flags: 0 for a tombstone, 1 for a value, 3 for a value with a time to live, and 4 for an expired value.
  */
 import { attempt, Malformed, numberSize, Reader, sizeOf, Writer } from "../../../internal/bytes.ts"
@@ -129,9 +132,9 @@ export const packEntry = (key: Uint8Array, record: Uint8Array): Uint8Array =>
   new Writer(sizeOf(key) + record.length).bytes(key).raw(record).done()
 
 /**
- * Packs an entry of a map. Its key and value are strings from `toText`. The function allocates only one array. With
- * four arrays for each entry, a node that sends its entries to a joining node would spend most of its time on
- * allocations.
+ * Packs an entry of a map. Its key and value are strings with one character for each byte (`toText`). The function
+ * allocates only one array. If it allocated separate arrays for the key, the value, the record and the result, a node
+ * that sends its entries to a joining node would spend most of its time on allocations.
  */
 export const packTextEntry = (key: string, value: string | undefined, head: RecordHead, base: number): Uint8Array => {
   const size = numberSize(key.length) + key.length + recordOverhead + head.replica.bytes.length + (value?.length ?? 0)

@@ -54,18 +54,21 @@ class Writers {
 
 /** Properties that most entries do not have. */
 interface Details {
-  /** The time of the remote write that this entry replaced. Set only if this process wrote the entry. */
+  /**
+   * The time of the last write of another replica to this key. Set only if this process wrote the entry. If the entry's
+   * time must be corrected, the new time must stay later than this one.
+   */
   readonly after?: Time | undefined
   /**
-   * A write that this entry has replaced, and that the version vector did not cover yet, because it arrived out of
-   * order.
+   * A write that this entry has replaced. Set only if that write had arrived out of order, so that the version vector
+   * did not cover it yet.
    */
   readonly replaced?: Dot | undefined
 }
 
 const noDetails: Details = {}
 
-/** The value of `slot` for an entry without an item. `removedSlot` marks a removed entry. */
+/** Special values of `StoredEntry.slot`: `noSlot` if the entry is not in the index, `removedSlot` if it was removed. */
 const noSlot = -1
 const removedSlot = -2
 

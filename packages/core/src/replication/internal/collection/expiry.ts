@@ -45,7 +45,10 @@ export class Expiry<A extends Expiring> {
     return this.#timers.next
   }
 
-  /** Adds an entry. An entry that is written often needs only one timer. */
+  /**
+   * Adds an entry. Sets no new timer if the entry already has an earlier one, so that frequent writes to a key do not
+   * pile up timers.
+   */
   add(entry: A): void {
     const { lifetime } = entry
     if (lifetime === undefined || entry.isTombstone) return
@@ -68,7 +71,7 @@ export class Expiry<A extends Expiring> {
       this.#earliest.delete(entry)
       if (entry.isGone || entry.lifetime === undefined || entry.isTombstone) continue
       if (entry.lifetime.expiresAt <= now) return entry
-      // the entry was written again in the meantime
+      // The entry was written again and now expires later, so set a new timer.
       this.add(entry)
     }
     return undefined

@@ -2,17 +2,17 @@
  * Retires the former writers of a CRDT, so that its state does not grow with each new process.
  *
  * Each process writes as a *replica*, whose *incarnation* is normally its start time. The state of a CRDT has metadata
- * for each replica. A *retirement* (`Crdt.retire`) removes the separate metadata of all incarnations below a bound. It
- * loses those of their writes that the retiring node lacks. It therefore has three steps. Any node can take each step,
- * and several nodes can take it at once.
+ * for each replica. A *retirement* (`Crdt.retire`) removes the separate metadata of all incarnations below a bound. If
+ * the retiring node lacks a write of these incarnations, that write is lost. So the nodes first make sure that they all
+ * have these writes, in three steps. Any node can take each step, and several nodes can take it at once.
  *
  * 1. **Seal.** If the state has many former writers, a node adds a *seal* to the state. The seal announces that all
  *    incarnations below a bound must stop writing. A running process that sees the seal continues as a new replica
  *    above the bound.
- * 2. **Wait.** The seal contains an age, and a digest of the writes below the bound. Nodes that have exactly these
- *    writes raise the age. If another write below the bound appears, the wait starts again. The age is part of the
- *    state, so it survives the end of any process. It is measured with monotonic clocks, so neither a wrong clock nor a
- *    stopped cluster shortens the wait.
+ * 2. **Wait.** The seal contains a digest (a hash) of the writes below the bound, and an *age*, which says how long the
+ *    wait has lasted. Only nodes that have exactly these writes raise the age. If another write below the bound
+ *    appears, the wait starts again. The age is part of the state, so it survives the end of any process. The age is
+ *    measured with monotonic clocks, so neither a wrong clock nor a stopped cluster shortens the wait.
  * 3. **Retire.** The wait lasts for more than two retention periods. In the first, the seal reaches each writer. In the
  *    second, the last sealed write reaches each node. All nodes then calculate the same retirement.
  *
@@ -49,7 +49,10 @@ const stepsPerRetention = 8
 /** How long a node waits for missing sealed writes before it replaces the seal, in milliseconds. */
 const maxMismatchTime = 60_000
 
-/** Number of incarnations from which a process chooses at random if its clock is behind the seal. */
+/**
+ * A sealed process normally uses the current time as its new incarnation. If that time is below the bound of the seal,
+ * the process chooses at random among this many incarnations from the bound on.
+ */
 const incarnationSpread = 2 ** 24
 
 export type RetirementStep =
@@ -85,15 +88,16 @@ export class Retirement {
     if (current >= lowest) return current
     const { clock, random } = this.#context
     if (clock.now >= lowest) return Math.floor(clock.now)
-    // two processes with the same name must not choose the same incarnation
+    // The clock is below the bound. Add a random amount to the bound, so that two processes with the same name do not
+    // choose the same incarnation.
     return Math.min(maxIncarnation, lowest + Math.floor(random.nextDoubleUnsafe() * incarnationSpread))
   }
 
   /**
    * Returns whether this process has written with an incarnation that `theirs` had already retired when the process
-   * started. That can happen if the clock of the process is behind. The function requires that the collection has been
-   * open for less than the retention. A retirement takes longer than that, so it cannot include the writes of this
-   * process.
+   * started. That can happen if the clock of the process is behind. The result is true only while the collection has
+   * been open for less than the retention. A retirement takes longer than that, so any retirement that the node sees in
+   * this time was prepared without the writes of this process.
    */
   hasRetiredId(replica: Replica, own: State<unknown>, theirs: State<unknown>): boolean {
     const { now, settings: { retention } } = this.#context
@@ -130,7 +134,8 @@ export class Retirement {
   #formerWriters({ context }: State<unknown>): ReadonlyArray<number> {
     const { clock, members, node } = this.#context
     const lowest = retiredBelow(context)
-    // keep the bound in the past if possible, because a process that starts alone takes its incarnation from its clock
+    // Leave out incarnations in the future, unless such incarnations are already retired. A process that starts alone
+    // uses the current time as its incarnation, and a bound in the future would retire that process from its start.
     const limit = lowest > clock.now ? maxIncarnation : clock.now
     return [...context.nodes].flatMap(([name, lives]) => {
       const incarnations = [...lives.keys()].sort((a, b) => a - b)
@@ -156,7 +161,8 @@ export class Retirement {
     const { now, random, settings: { retention } } = this.#context
     const former = this.#watched && compareSeals(this.#watched.seal, seal) === 0 ? this.#watched : undefined
     if (former?.seal.age === seal.age) return former
-    // A process that has just started raises the age after a short time, because it may also end soon.
+    // The delay until this node raises the age grows with the time for which the process has run. A new process may end
+    // soon, and the time that it has waited would then be lost.
     const step = Math.min(Math.max(firstStep, now - this.#openedAt), retention / stepsPerRetention)
     this.#watched = {
       seal,

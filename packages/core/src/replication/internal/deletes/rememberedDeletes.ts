@@ -10,7 +10,7 @@ import { packRemembered, type VersionedValue } from "../collection/encoding.ts"
 import type { Persistence } from "../store/persistence.ts"
 import type { Dot, ReplicaId } from "../versions/versionVector.ts"
 
-/** Maximum number of remembered deletes. A new delete then replaces the oldest one. */
+/** Maximum number of remembered deletes. At this limit, a new delete replaces the oldest one. */
 export const maxRemembered = 65_536
 
 /** A tombstone with the id of its key. */
@@ -29,7 +29,10 @@ const deleteOf = (id: string, { counter, millis }: Dot, replica: ReplicaId): Rem
 export class RememberedDeletes {
   readonly #persistence: Persistence | undefined
   readonly #deletes = new RecentMap<string, RememberedDelete>(maxRemembered, ({ id }) => this.#note(id))
-  /** The deletes that were read from the store so far. They share the ids of their replicas, to save memory. */
+  /**
+   * The deletes that were read from the store so far. To save memory, all deletes of one replica share one id object
+   * from `#replicas`.
+   */
   readonly #restored: Array<RememberedDelete> = []
   readonly #replicas = new Map<string, ReplicaId>()
 

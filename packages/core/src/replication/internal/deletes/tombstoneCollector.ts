@@ -6,7 +6,9 @@
  * same key, or has already removed the key's tombstone. The watermark W is the time of the latest removed tombstone.
  * Three conditions together identify a deleted write ({@link TombstoneCollector.isDeleted}): V covers the write, the
  * write is not later than W, and this node has no entry for the key. This rule is correct even if a node was absent for
- * a long time. The rule never applies to a write that this node has not observed.
+ * a long time. The rule never applies to a write that this node has not observed. For example, let V be 50 for replica
+ * A, and let W be 40. A peer sends a write of A with the time 30, for a key without an entry. This node has observed
+ * that write and no longer has it, so the write was deleted. A write of A with the time 60 would be new.
  *
  * 1. A node does not accept a write that it recognizes as deleted. If a peer sends such a write in a session, the node
  *    *reports the delete*: it answers with a tombstone that has the same version as the write. Other tombstones never
@@ -19,18 +21,20 @@
  *
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
  * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
- * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). Any other tombstone stays until the
- * retention period ends or the map is full. A full map would otherwise refuse entries, and V could never advance.
+ * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). A tombstone that fails this condition
+ * stays until the retention period ends or the map is full. A full map removes such a tombstone because it would
+ * otherwise refuse entries, and V could then never advance.
  *
  * A tombstone does not name the write that it has replaced, so a node that never had this write cannot check the
  * condition. Each node therefore also remembers its latest deletes (`rememberedDeletes.ts`). An earlier write to such a
  * key counts as deleted, as if the tombstone were still there.
  *
- * **Why no live key is deleted.** One report is enough, so V must never cover a write that the node has not observed.
- * Each commit stores V together with the entries, so an old copy of a store has an equally old V. Each process writes
- * under a new replica id, so its writes never make V cover those of another process that has used the same store. A
- * store that has lost entries loses its V too. The one exception is the floor of V, a single time that replaces the
- * rows of former writers: see `../versions/vectorPruning.ts`.
+ * **Why no live key is deleted.** A single report of a delete makes a node drop its entry, so V must never cover a
+ * write that the node has not observed. Each commit stores V together with the entries, so an old copy of a store has
+ * an equally old V. Each process writes under a new replica id. So even if two processes start from the same store, the
+ * writes of one never make V cover the writes of the other. A store that has lost entries loses its V too. The one
+ * exception is the floor of V, a single time that replaces the rows of former writers: see
+ * `../versions/vectorPruning.ts`.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "../clock/timestamp.ts"
@@ -53,7 +57,7 @@ const maxDoubted = 1024
 /** Maximum number of tombstones that a sweep removes in one step, which takes a few milliseconds. */
 const maxSwept = 2048
 
-/** The fraction of tombstones that a full map removes at a time. */
+/** The fraction of its tombstones that a full map removes at a time. */
 const earlyShare = 1 / 4
 
 /** How long a full map waits before it tries again after finding no removable tombstone, in milliseconds. */
@@ -210,7 +214,10 @@ export class TombstoneCollector {
       this.unobserved(tombstone.details.replaced) === undefined
   }
 
-  /** Returns the given write if this node has received it out of order. Otherwise returns undefined. */
+  /**
+   * Returns the given write if the version vector does not cover it, as after an arrival out of order. Otherwise
+   * returns undefined.
+   */
   unobserved(write: Dot | undefined): Dot | undefined {
     if (write === undefined || this.#parts.writes.observed.covers(write.replica.key, write)) return undefined
     return { ...timeOf(write), replica: write.replica }
@@ -242,8 +249,8 @@ export class TombstoneCollector {
   }
 
   /**
-   * Treats a peer's tombstone as removed if it is older than the retention, because the peer is about to remove it too.
-   * Returns whether it did. Call it only for a key without an entry.
+   * If a peer's tombstone is older than the retention, treats the tombstone as already removed instead of storing it,
+   * because the peer is about to remove it too. Returns true in that case. Call it only for a key without an entry.
    */
   skip(id: string, tombstone: VersionedValue): boolean {
     if (!isAfter(this.oldest, tombstone)) return false
@@ -329,8 +336,9 @@ export class TombstoneCollector {
     const { oldest } = this
     if (isZero(oldest)) return
     for (const { entry, id } of this.dropped.expire(oldest, now)) this.remembered.add(id, entry)
-    // The second condition applies the cutoff to the time of expiry. All nodes then select the same expired entries, no
-    // matter when they sweep.
+    // An entry with a time to live is old only if it has also expired before `cutoff + maxTombstoneAge`, which is
+    // roughly now. That limit is derived from the cutoff, so all nodes select the same expired entries, no matter when
+    // they sweep.
     const isOld = ({ lifetime, millis }: StoredEntry) =>
       millis < cutoff && millis + (lifetime?.timeToLive ?? 0) < cutoff + maxTombstoneAge
     this.#collectInSteps((tombstone) => isOld(tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
@@ -341,9 +349,10 @@ export class TombstoneCollector {
   }
 
   /**
-   * Returns the Unix time before which tombstones are old. This time advances in fixed steps (7.5 s by default). So all
-   * nodes remove the same tombstones, and their replicas stay equal. A node whose clock is behind follows the watermark
-   * of its peers, by at most two steps.
+   * Returns the Unix time before which tombstones are old. This time advances in fixed steps (7.5 s by default). Nodes
+   * with slightly different clocks thus get the same result, remove the same tombstones, and keep equal copies. If the
+   * watermark shows that peers have already removed later tombstones, this node's clock is behind. The node then
+   * advances the result to match, but by at most two steps.
    */
   cutoff(): number {
     const { clock, settings: { maxTombstoneAge } } = this.#context

@@ -2,8 +2,8 @@
  * Tracks the writes of one replica for which the application waits, until they are *stable*: all live members have
  * acknowledged them. `stability.ts` describes the protocol.
  *
- * At first, the node asks the members only for the oldest awaited write. A member acknowledges all writes of the
- * replica that it has, including later ones. So several concurrent waits share their messages.
+ * At first, the node asks the members to acknowledge only the oldest awaited write. A member acknowledges all writes of
+ * the replica that it has, including later ones. So several concurrent waits share their messages.
  */
 import type { LaggingMember } from "../../errors.ts"
 import { earlier, isAfter, type Time, zero } from "../clock/timestamp.ts"
@@ -23,7 +23,7 @@ export type OnProgress = (progress: Progress) => void
 interface Watch {
   readonly write: Dot
   readonly onProgress: OnProgress
-  /** The last progress that was reported to the application. */
+  /** The last progress that was reported to the application, as JSON, so that it is not reported twice. */
   last: string
 }
 
@@ -64,12 +64,12 @@ export class AwaitedWrites {
   receive(member: Member, acknowledgement: Acknowledgement): void {
     this.#acknowledgements.set(member.id, acknowledgement)
     this.#update(member)
-    // If only one member is left, report its name immediately, because the wait may time out before the next periodic
-    // report.
+    // If only one member still lacks the write, report its name immediately, because the wait may time out before the
+    // next periodic report.
     if (this.#lacking.size === 1 && this.watches.length > 0) this.#report(this.watches[0]!)
   }
 
-  /** Accepts an acknowledgement from a relay, unless it is outdated. */
+  /** Accepts an acknowledgement of the member `id` that another member has forwarded, unless it is outdated. */
   receiveRelayed(id: string, acknowledgement: Acknowledgement): void {
     const member = this.#context.members.live.get(id)
     if (member === undefined || !this.isCurrent(acknowledgement, member)) return
@@ -96,7 +96,10 @@ export class AwaitedWrites {
     for (const member of this.#context.members.live.values()) this.#update(member)
   }
 
-  /** Asks each member for the oldest write that it lacks, directly and through two relays. Reports all progress. */
+  /**
+   * Asks each member to acknowledge the oldest awaited write that it has not acknowledged yet. Each request goes
+   * directly, and also through two other members. The function then reports the progress of each watch.
+   */
   repeat(): void {
     const { members: { live }, random } = this.#context
     const reached = [...live.values()].filter(({ id }) => this.#acknowledgements.has(id) && !this.#lacking.has(id))
@@ -136,7 +139,10 @@ export class AwaitedWrites {
     }
   }
 
-  /** Records whether a member lacks the write `#asked`. If so, sends it a request, unless one is already on its way. */
+  /**
+   * Records whether a member lacks the write `#asked`. If so, sends the member a request, unless one is already on its
+   * way.
+   */
   #update(member: Member): void {
     if (this.#asked === undefined || !isAfter(this.#asked, this.acknowledgedUntil(member))) {
       this.#lacking.delete(member.id)

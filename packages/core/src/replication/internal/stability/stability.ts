@@ -34,7 +34,10 @@ const askInterval = 250
  */
 const maxPending = 1024
 
-/** A node reports `Refusing` for this many milliseconds after it has refused an entry. */
+/**
+ * After a node has refused an entry, its answers name `Refusing` as the reason for missing writes, for this many
+ * milliseconds.
+ */
 const refusingTime = 60_000
 
 interface Pending {
@@ -97,8 +100,8 @@ export class Stability {
   }
 
   /**
-   * Moves each watch to the write that replaces the watched one. Call it after this node has written its entries again
-   * with corrected times, because its clock was wrong.
+   * Makes the application's waits continue with corrected writes. Call it after this node has found its clock to be
+   * wrong, and has written its entries again with corrected times. The original writes may never become stable.
    */
   replaceSuccessors(): void {
     const watches = [...this.#awaited.values()].flatMap(({ watches }) => watches)

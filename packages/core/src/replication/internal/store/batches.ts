@@ -1,12 +1,14 @@
 /**
- * A batch contains the changes of a commit. The parts of a snapshot have the same format.
+ * A batch contains the changes of a commit. A snapshot, which holds all data of a collection, is divided into parts of
+ * the same format.
  *
  * ```text
  * kind 1 | [length meta] | count (length key | length record)* | count (length key)*
  * ```
  *
- * The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may describe entries that were
- * lost when the store was damaged.
+ * `kind` has one byte, and `meta` is the metadata of the collection. The first list has the keys to write, and the
+ * second the keys to remove. The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may
+ * describe entries that were lost when the store was damaged.
  */
 import { fromText, Malformed, numberSize, Reader, sizeOf, toText, Writer } from "../../../internal/bytes.ts"
 

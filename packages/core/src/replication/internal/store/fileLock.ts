@@ -41,8 +41,8 @@ interface Process {
 }
 
 /**
- * Ids of the locks that this process holds. Several nodes can run in one process, and `/proc` does not show which of
- * them have closed.
+ * Ids of the locks that this process holds. Several nodes can run in one process, and `/proc` does not show whether the
+ * node that wrote a lock file has stopped.
  */
 const held = new Set<string>()
 
@@ -106,7 +106,10 @@ export const make = Effect.fnUntraced(
       return false
     })
 
-    /** Removes a stale lock file. Restores the file if another process has replaced it in the meantime. */
+    /**
+     * Removes a stale lock file. Another process may have replaced the file with its own lock in the meantime. So the
+     * function first renames the file, and puts it back if it no longer has the stale content.
+     */
     const remove = (stale: string) =>
       Effect.gen(function*() {
         const aside = `${path}.${id}`

@@ -1,6 +1,6 @@
 /**
  * Stores the write-ahead log of a collection in files. A directory contains logs, to which commits are appended, and
- * snapshots. Both consist of frames (`frames.ts`).
+ * snapshots. Both consist of *frames*, which are records with a header and a checksum (`frames.ts`).
  *
  * Each log ends with an *end mark*, a frame which proves that the file was not truncated. The next commit overwrites
  * the mark, and writes a new one after itself. A finished log is *sealed*: its end mark says that another log follows.
@@ -81,8 +81,8 @@ export const make = Effect.fnUntraced(function*(
   const logName = (number: number) => `${prefix}${digits(number)}.log`
   const snapshotName = (number: number) => `${prefix}${digits(number)}.snapshot`
   const lock = yield* FileLock.make(fs, pathOf(`${prefix}lock`))
-  // Open the logs in a scope that is created now, and so closes late. They must stay open until the write-ahead log has
-  // checked them in its finalizer.
+  // Create the scope for the log files now. Finalizers run in reverse order, so the files then stay open until the
+  // write-ahead log, which opens later, has checked them in its own finalizer.
   const scope = yield* Scope.fork(yield* Effect.scope)
   let log: OpenLog | undefined
 

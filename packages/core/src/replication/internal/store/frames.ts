@@ -5,7 +5,8 @@
  * magic 3 | version 1 | checksum 4 | collection 4 | kind 1 | number 6 | part 4 | length 4 | payload
  * ```
  *
- * The version is a single digit in ASCII. All frames of a log or snapshot have the same version.
+ * The numbers are sizes in bytes. The version is a single digit in ASCII. All frames of a log or snapshot have the same
+ * version.
  *
  * The checksum (CRC-32C, as in iSCSI and ext4) covers all bytes after it. The checksum allows the store to detect
  * incomplete or changed frames, and to find the intact frames after them. `collection` is the checksum of the

@@ -1,6 +1,6 @@
 /**
- * Stores the write-ahead log of a collection in a `KeyValueStore`. Each commit and each part of a snapshot is one frame
- * (`frames.ts`), and has its own key.
+ * Stores the write-ahead log of a collection in a `KeyValueStore`. Each commit and each part of a snapshot is one
+ * *frame*, a record with a checksum (`frames.ts`), and has its own key.
  */
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
@@ -33,11 +33,14 @@ export const make = (
   let last = 0
   let hasRead = false
   /**
-   * The keys that the store must have. Each call of `inspect` checks that the first one exists, and moves it to the
-   * end.
+   * The keys that the store must have. Each call of `inspect` checks that the first key exists, and moves that key to
+   * the end of the set, so that all keys are checked in turn.
    */
   const expected = new Set<string>()
-  /** The last key that was written. An older copy of the store lacks this key, so each call of `inspect` checks it. */
+  /**
+   * The last key that was written. Each call of `inspect` checks this key, because it is missing if somebody has
+   * replaced the store with an older copy.
+   */
   let latest: { readonly number: number; readonly key: string } | undefined
 
   const expect = (number: number, key: string) => {

@@ -50,7 +50,8 @@ export const keepMembers = Effect.fnUntraced(function*(store: Store, membership:
   yield* Effect.ignore(membership.contactFormerMembers(former.slice(0, maxMembers)))
   const unseen = new Map(former.map((member) => [member.id, member]))
   const self = yield* membership.self
-  // each node sorts the members differently, so that together the nodes store all members of a large cluster
+  // A node stores only the first `maxMembers` members. Each node sorts the members differently, so that together the
+  // nodes store all members of a large cluster.
   const order = ({ id }: { readonly id: string }) => mix(fnv1a(id), fnv1a(self.id))
 
   yield* Effect.sleep(firstWrite)

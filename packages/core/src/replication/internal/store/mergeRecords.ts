@@ -1,6 +1,7 @@
 /**
- * Merges two stores of one collection. Deletes follow the same rules as between two members: see
- * `../deletes/tombstoneCollector.ts`.
+ * Merges two stores of one collection. Deletes follow the same rules as between two members
+ * (`../deletes/tombstoneCollector.ts`): a value counts as deleted if the other store has seen its write, has removed
+ * tombstones up to its time, and has no value for its key.
  *
  * @pure
  */
@@ -32,8 +33,9 @@ const mergeStates = (states: States<unknown>): MergeRecords => (own, other) => {
 }
 
 /**
- * Decodes a record of a map. Two special records also stand for a deleted key: a dropped entry and a remembered delete.
- * The function returns them as tombstones with the same version.
+ * Decodes a record of a map. Besides tombstones, two kinds of records stand for a deleted key: an entry that was
+ * dropped because a peer reported it as deleted, and the remembered version of a removed tombstone. The function
+ * returns both as tombstones with the same version.
  */
 const readValue = (record: Uint8Array, { versions }: Metadata): VersionedValue | "Malformed" => {
   const dropped = unpackDropped(record, versions, 0)

@@ -12,7 +12,7 @@ import type { CollectionKind } from "../model.ts"
 import { replicaId, VersionVector } from "../versions/versionVector.ts"
 import { mergeMetadata, mergeRecords } from "./mergeRecords.ts"
 
-/** Number of keys after which other fibers can run. It also limits the size of a commit. */
+/** Number of keys that the merge handles before it lets other fibers run. A commit writes at most this many. */
 const chunkSize = 1024
 
 /** Decodes the metadata of a store. Returns undefined if they are damaged, or belong to another kind of collection. */

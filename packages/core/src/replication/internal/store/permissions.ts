@@ -50,8 +50,8 @@ export const refuseOpen = Effect.fnUntraced(function*(fs: FileSystem.FileSystem,
 
 /**
  * Removes all permissions of other users from the existing files of a store, which may come from a restored backup. The
- * function does the same for the directory, unless it also has other files or belongs to another user, as a mounted
- * volume does.
+ * function does the same for the directory, unless the directory also has other files or belongs to another user, as a
+ * mounted volume does.
  */
 export const restrict = Effect.fnUntraced(function*(fs: FileSystem.FileSystem, path: Path.Path, directory: string) {
   const restrictOne = Effect.fnUntraced(function*(file: string) {

@@ -1,7 +1,8 @@
 /**
  * Restores the contents of a collection from the latest intact snapshot, and from the commits after it. Uses all data
- * that are intact, and reports everything that is missing or damaged. `frames.ts` defines the frames of logs and
- * snapshots, including the *end mark*, which is the last frame of a log file.
+ * that are intact, and reports everything that is missing or damaged. Logs and snapshots consist of *frames*, which are
+ * records with a checksum (`frames.ts`). In a log, each frame holds one commit, also called a *batch*. The last frame
+ * of a log file is the *end mark*, which proves that nothing was cut off.
  */
 import { Malformed } from "../../../internal/bytes.ts"
 import { isReadable, storeVersion } from "../../../internal/formatVersion.ts"
@@ -163,8 +164,8 @@ export function* recover(collection: number, found: Found, marksEnd: boolean): G
         next = Math.max(next, frame.number)
       }
     }
-    // Nothing is missing if the next log continues with the next commit. In that case, the process died while replacing
-    // the end mark of this log.
+    // Skip the checks of this log's end if the next log continues with the next commit, because no commit is missing
+    // then. A damaged end only means that the process died while replacing the end mark of this log.
     if (marksEnd && logs[index + 1]?.number === next) continue
     const rest = gaps.find(({ after }) => after === frames.length)
     if (rest !== undefined) {

@@ -1,7 +1,7 @@
 /**
  * The write-ahead log of a collection. Each commit appends a batch. When the log has become large, a snapshot of all
- * contents replaces it (compaction). A `LogStorage` stores the frames in files or in a `KeyValueStore`. A *piece* is
- * one file or one key in that storage.
+ * contents replaces it (compaction). Batches and snapshots are encoded as *frames*, which are records with a checksum.
+ * A `LogStorage` stores the frames in files or in a `KeyValueStore`. A *piece* is one file or one key in that storage.
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -116,7 +116,8 @@ export const open = Effect.fnUntraced(function*<E>(
   const damage = losses.filter(({ isTail }) => !isTail)
   if (damage.length > 0) {
     yield* onDamage(losses)
-    // persist the damage flag too, because the process may exit before it writes new metadata
+    // Mark the contents as damaged, so that the rewritten snapshot says that its metadata may describe lost entries.
+    // The process may exit before it commits new metadata.
     contents.isDamaged = true
   }
 

@@ -1,7 +1,8 @@
 /**
- * Runs the *exchanges* of a first sync and of a hand-over. An exchange is a session in which two nodes reconcile a
- * collection (`../antiEntropy/session.ts`), and which is repeated if necessary. Unlike a session of anti-entropy, an
- * exchange is never skipped, and it reports whether it was complete.
+ * Runs the *exchanges* of a first sync, which loads a newly opened collection, and of a handoff, which gives a closing
+ * collection's data to another member. An exchange is a session in which two nodes reconcile a collection
+ * (`../antiEntropy/session.ts`), and which is repeated if necessary. Unlike a session of anti-entropy, an exchange is
+ * never skipped, and it reports whether it was complete.
  */
 import type { Peer } from "../../../node/Protocol.ts"
 import { Session } from "../antiEntropy/session.ts"
@@ -31,7 +32,7 @@ const maxRunning = 16
 /**
  * Maximum number of sessions in one exchange. A session is repeated if the peer has refused entries, or if entries were
  * removed before they could be transferred. In a map whose entries expire all the time, that can happen in every
- * session. So the exchange counts as complete after the last one.
+ * session. To avoid endless repetition, the exchange counts as complete after this many sessions.
  */
 const maxSessions = 3
 

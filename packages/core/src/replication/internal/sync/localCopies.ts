@@ -2,8 +2,8 @@
  * Manages the start and the end of this node's copies of collections.
  *
  * A copy begins with the *first sync*, which loads the data of the cluster. Reads wait at a `SyncGate` until it is
- * complete. A copy ends with the *hand-over*, which gives its data to a member that stays in the cluster. This module
- * also provides the state of each copy, for which other members ask during their own first sync and hand-over.
+ * complete. A copy ends with the *handoff*, which gives its data to a member that stays in the cluster. This module
+ * also provides the state of each copy, for which other members ask during their own first sync and handoff.
  */
 import * as Effect from "effect/Effect"
 import { within } from "../../../internal/pause.ts"
@@ -35,14 +35,18 @@ export const makeLocalCopies = Effect.gen(function*() {
   const rejoined = within(rejoinTimeout, Effect.ignore(membership.awaitMembers(2)))
   const gates = new Map<string, SyncGate>()
   /**
-   * How often this node has told a member the state of each collection. The count is part of `revision`, so that the
-   * node repeats an early hand-over if it has answered a member since then.
+   * How often this node has told a member the state of each collection. A stopping node may hand its data over early,
+   * while other layers close, and repeats the handoff if `revision` has changed since then. The count is part of
+   * `revision`, because a member that was told that this node stays may have handed over its own data.
    */
   const answers = new WeakMap<SyncGate, number>()
   /** The collections that are closing or closed. Usually the node leaves soon afterwards. */
   const closed = new RecentMap<string, true>(maxClosed)
 
-  /** Registers a copy. Call this function before the store loads, so that other members wait for the stored data. */
+  /**
+   * Registers a copy. Call this function before the store loads. The node then reports the copy as `Syncing` instead of
+   * `Absent`, so that other members wait for the stored data.
+   */
   const add = Effect.fnUntraced(function*(handle: CollectionHandle, attached: Attached<ReplicaMachine>) {
     const { name } = handle
     const scope = yield* Effect.scope
@@ -63,7 +67,7 @@ export const makeLocalCopies = Effect.gen(function*() {
     )
     return {
       gate,
-      /** Starts the first sync. When the scope closes, `stopWrites` runs, and then the hand-over. */
+      /** Starts the first sync. When the scope closes, `stopWrites` runs, and then the handoff. */
       start: Effect.fnUntraced(function*(stopWrites: Effect.Effect<unknown>) {
         yield* sync
         yield* lifecycle.addHandoff(handoff)

@@ -9,8 +9,8 @@
  * - A rumor continues the known writes of its replica without a gap. Each rumor contains the time of the write before
  *   it. If a rumor arrives out of order, the node remembers it until the missing rumors have arrived or anti-entropy
  *   has filled the gap.
- * - A session with a peer has ended, and this node has accepted all of the peer's entries: see {@link
- *   ObservedWrites.confirm}.
+ * - A session with a peer has ended, and this node has accepted all of the peer's entries. The node then adopts the
+ *   trustworthy part of the peer's vector ({@link ObservedWrites.confirm}).
  *
  * The node sends the vector `committed` to other nodes. With a durable store, this vector includes only writes that are
  * stored, so that it is still true after a crash.
@@ -87,10 +87,10 @@ export class ObservedWrites {
    * such a vector would report live entries as deleted, and would pass the mistake on. This node therefore accepts a
    * time only if a second member has reported the same time or a later one.
    *
-   * A deleted key could return if this node waited for a second member that does not exist. So the peer alone is enough
-   * in these cases, except for times in the future:
+   * Sometimes no second member can confirm a time. The vector would then never advance, and a deleted key could return.
+   * So the node accepts a time from the peer alone in these cases, unless the time is in the future:
    *
-   * - The peer is the writer.
+   * - The time belongs to the peer's own writes.
    * - The writer is no longer a member, or is a former process of this node. The peer may then be the only node that
    *   still knows the writer.
    * - The cluster has no third member.
@@ -131,7 +131,10 @@ export class ObservedWrites {
     }
   }
 
-  /** Forgets replicas that have not written after a time: see `VersionVector.prune`. */
+  /**
+   * Forgets the replicas that have not written after `since`, except the `keptRows` most recent of them. The floor of
+   * the vector then covers their writes.
+   */
   prune(since: Time, keptRows: number): void {
     this.observed.prune(since, keptRows)
     for (const [key, ranges] of this.#waiting) {

@@ -13,8 +13,8 @@ import { type Dot, packDots, VersionVector } from "./versionVector.ts"
 const activeTime = 60_000
 
 /**
- * Minimum number of omitted rows. If the receiver cannot complete a partial vector, it needs a second request. A
- * smaller saving is not worth that risk.
+ * Minimum number of omitted rows. If fewer rows can be omitted, the whole vector is sent. The small saving would not be
+ * worth the second request that is needed if the receiver cannot complete a partial vector.
  */
 const minOmitted = 8
 

@@ -5,12 +5,14 @@
  * a single time, the *floor*. All writes up to the floor count as observed. For example, pruning the first two rows of
  * `{ a: 10, b: 20, c: 90 }` gives the floor 20 and the row `{ c: 90 }`.
  *
- * The wall clock is divided into periods. In each period, a node prunes the rows that were older than the retention
- * when the period began (`VersionVector.prune`). Nodes with equal vectors get equal results, so they need no messages.
+ * Wall-clock time is divided into periods, 24 for each retention (one hour each by default). In each period, a node
+ * prunes the rows that were older than the retention when the period began (`VersionVector.prune`). Nodes with equal
+ * vectors get equal results, so they need no messages.
  *
  * The floor also covers old writes that the node has never received. If such a write arrives after all, the node can
- * mistake it for a deleted one. So a map that has had deletes keeps its latest old rows, as many as the setting
- * `formerWriters` says. If the mistake still happens, `VectorPruning.isUnshared` lets the writer notice and correct it.
+ * mistake it for a deleted one. To make that rare, a map that has had deletes keeps the most recent of the rows that it
+ * could prune. The setting `formerWriters` says how many. If the mistake still happens, `VectorPruning.isUnshared` lets
+ * the writer notice and correct it.
  */
 import { atMillis, isAfter, later, type Time, zero } from "../clock/timestamp.ts"
 import type { ReplicaContext } from "../context.ts"
@@ -36,7 +38,7 @@ export class VectorPruning {
   #hashBeforePruning: number | undefined
   /** The last time at which this node has compared its entries with a peer. */
   #comparedAt: Time
-  /** The highest floor that a peer has reported since then. */
+  /** The highest floor that a peer has reported since `#comparedAt`. */
   #peerFloor: Time = zero
 
   /** @param needsRows returns whether the vector must keep `formerWriters` old rows, instead of only `minKeptRows` */
@@ -95,8 +97,9 @@ export class VectorPruning {
   }
 
   /**
-   * Returns whether a write of this node is covered by the floor of a peer, although no peer may have received it. This
-   * happens if the node made the write while it was cut off from all peers for longer than the retention.
+   * Returns whether a write of this node is covered by the floor of a peer, although the write may never have reached
+   * any peer. This happens if the node made the write while it was cut off from all peers for longer than the
+   * retention.
    */
   isUnshared(write: Time): boolean {
     const { clock, settings: { retention } } = this.#context

@@ -1,10 +1,11 @@
 /**
  * For each replica, a version vector holds the time up to which a node has all of that replica's writes.
  *
- * A replica is one process of a node. A vector contains at most {@link maxReplicas} replicas. A node removes replicas
- * that have not written within the retention period, and raises the `floor` to the time of their last write.
- * All writes up to the floor count as known. An unknown write that arrives with a time below the floor is treated as if
- * its author had been absent for longer than the retention period.
+ * A replica is one process of a node. A vector contains at most {@link maxReplicas} replicas. Each replica has one
+ * *row*. A node removes the rows of replicas that have not written within the retention period. One time, the *floor*,
+ * replaces these rows: it is the latest of their times, and all writes up to the floor count as known. This includes
+ * writes that the node has never received, because their author was absent for longer than the retention period. The
+ * node can mistake such a write for a deleted one.
  *
  * If too many replicas have written within the retention period, the vector keeps those with the latest writes. The
  * vector then understates which writes the node has. This is safe, because no entry is mistaken for a deleted one.

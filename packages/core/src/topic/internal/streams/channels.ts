@@ -40,7 +40,7 @@ const gapWarnings: Record<GapCause, (topic: string) => string> = {
 }
 
 export class Channels<A> {
-  /** Number of messages that subscribers have read. A message counts once. */
+  /** Number of messages that subscribers have read. A message counts once, even if several subscribers have read it. */
   delivered = 0
   readonly #options: Options<A>
   readonly #limits: Limits
@@ -90,7 +90,7 @@ export class Channels<A> {
     this.#publishToAllChannels({ _tag: "Gap", localPublishTime, kind: "Lost" })
   }
 
-  /** Ends all streams, including later ones. See `Subscriptions.end`. */
+  /** Ends all streams, including those of later subscriptions. They fail if `reason` is `GaveUp`. */
   end(reason?: Ended): void {
     this.#end ??= { reason }
     for (const subscriptions of this.#channels.values()) subscriptions.end(reason)

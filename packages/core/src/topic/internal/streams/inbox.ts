@@ -28,7 +28,7 @@ export interface Gap {
 
 export type Event<A> = Delivery<A> | Gap
 
-/** Adjacent messages, or the gap between them. */
+/** A part of a subscriber's stream: either an array of adjacent messages, or the kind of a gap. */
 export type Part<A> = ReadonlyArray<Element.Message<A>> | Element.Gap["kind"]
 
 export const countOf = ({ runs }: Delivery<unknown>): number => runs.reduce((sum, { count }) => sum + count, 0)
@@ -50,7 +50,7 @@ export interface Limits {
   /** Maximum total size of the batches, in bytes. The buffer always keeps the newest one, even if it is larger. */
   readonly maxBytes: number
   readonly onDrop: (delivery: Delivery<unknown>) => void
-  /** Runs an effect, and makes publishers wait until it has ended (back-pressure). See `BackPressure`. */
+  /** Runs an effect, and makes publishers wait until the effect has ended (back-pressure). */
   readonly blockPublishers: (effect: Effect.Effect<void>) => void
 }
 
@@ -147,8 +147,8 @@ class BackPressure {
   readonly #blockPublishers: (effect: Effect.Effect<void>) => void
   #isWatching = false
   /**
-   * `takes` counts how often the subscriber has read from its inbox. This is its value when the subscriber was last
-   * found waiting for I/O or a timer. This class ignores the subscriber until it has read again.
+   * The inbox's count of reads (`takes`) at the time when the subscriber was last found waiting for I/O or a timer.
+   * This class ignores the subscriber until that count has changed.
    */
   #waitsAt = -1
 

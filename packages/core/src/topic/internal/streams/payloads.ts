@@ -1,6 +1,7 @@
 /**
- * Encodes and decodes the payloads of a topic. The synchronous functions of `SchemaBinary` are several times faster
- * than an effect. The effects run only for an invalid payload, or for a schema that is asynchronous.
+ * Encodes and decodes the payloads of a topic. It first tries the synchronous functions of `SchemaBinary`, which are
+ * several times faster than the ones that return an effect. The latter run only for an invalid payload, or for a schema
+ * that is asynchronous.
  */
 import * as Cause from "effect/Cause"
 import * as DateTime from "effect/DateTime"

@@ -1,6 +1,7 @@
 /**
  * The handshake `Noise_NNpsk0_25519_AESGCM_SHA256`, without I/O. The names follow revision 34 of the specification:
- * https://noiseprotocol.org/noise.html
+ * https://noiseprotocol.org/noise.html. The diagram lists the tokens of the two messages: `psk` is the pre-shared key,
+ * `e` is an ephemeral public key, and `ee` is the Diffie-Hellman secret of both ephemeral keys.
  *
  * ```text
  *  -> psk, e

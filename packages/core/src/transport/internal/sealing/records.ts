@@ -2,8 +2,8 @@
  * Encrypts and decrypts the bytes of a connection after its Noise handshake. This file does no I/O.
  *
  * The bytes travel in records. A record is a length of 2 bytes and an encrypted Noise message. It contains either data
- * or key proofs. A key proof shows that its sender holds a certain cluster key, without revealing that key. With these
- * proofs, a connection can stay open after the key of its handshake was removed.
+ * or key proofs. A key proof shows that its sender holds a certain cluster key, without revealing that key. When the
+ * key of the handshake is removed, the connection can stay open if the proofs show that both sides share another key.
  *
  * See "Records" and "Key proofs" in `docs/protocol.md`.
  */

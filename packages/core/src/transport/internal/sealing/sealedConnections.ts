@@ -130,11 +130,13 @@ const respond = Effect.fnUntraced(function*(
     if (answer === undefined) return refuse(sealing, "BadSeal", from)
     yield* inner.writer.writeAll([Uint8Array.of(marker, accepted), answer])
     const noise = handshake.split("responder")
-    // Wait for the confirmation. Only it proves that the peer has the key, because the first message can be a replay.
+    // Wait for the confirmation, which proves that the peer has the key. The peer's first message is no proof, because
+    // an attacker can record and replay it.
     if (noise.receiving.decrypt(yield* read(inner, tagSize)) === undefined) return refuse(sealing, "BadSeal", from)
     return yield* SealedSocket.make(sealing, from, inner, key, noise)
   }
-  // No key fits. A real node waits for the answer before it sends more, so further bytes suggest a port scan.
+  // None of this node's keys decrypts the message. If further bytes have already arrived, this may be a port scan,
+  // because a real node waits for the answer before it sends more.
   return yield* sendRefusal("UnknownKey", describeKey(keyId), inner.received.size > 0)
 })
 
@@ -148,9 +150,10 @@ const admit = Effect.fnUntraced(
     if (first[0] === marker) return yield* respond(sealing, from, inner, writeRefusal)
     if (sealing.mode !== "require") return unread(inner, first)
     if (first[0] !== magic) return refuse(sealing, "PlainPeer", from, { mayBeScan: true })
-    // The peer begins like a node that does not encrypt. Wait for a second byte, so that the refusal of 2 bytes is not
-    // larger than the request. A node sends 0 here, as the first byte of the size of a small record. Any other value
-    // suggests a port scan.
+    // The first byte is the one with which an unencrypted node begins. Wait for a second byte before sending the 2-byte
+    // refusal, so that an attacker never gets back more bytes than it has sent. A real node continues with the length
+    // of its first message, which is so small that the length begins with a 0 byte. Any other value suggests a port
+    // scan.
     const [second] = yield* read(inner, 1)
     refuse(sealing, "PlainPeer", from, { mayBeScan: second !== 0 })
     return yield* writeRefusal("PlainPeer")

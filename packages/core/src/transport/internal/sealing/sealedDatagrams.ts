@@ -51,8 +51,8 @@ export const make = (
       const [dropped] = waiting.splice(Math.max(0, waiting.findIndex(({ isStale }) => isStale)), 1)
       refuse(sealing, "Unproven", dropped!.from)
     }
-    // Send no challenge that is larger than the datagram. The source address can be forged, so an attacker could
-    // otherwise use this node to amplify traffic.
+    // Send no challenge that is larger than the received datagram. The source address can be forged, so an attacker
+    // could otherwise use this node to amplify traffic.
     if (opened.plaintext.length < controlSize) return
     const cookie = sessions.challenge(opened.session, from)
     if (cookie !== undefined) sendControl(from, opened.session, controls.challenge, cookie)
@@ -71,8 +71,8 @@ export const make = (
     const { plaintext, session } = opened
     if (plaintext.length !== controlSize) return
     const cookie = plaintext.subarray(1)
-    // Answer a challenge without checking whether it is a replay. Otherwise two nodes that have just started would each
-    // wait for the other's proof.
+    // Answer a challenge without checking whether it is a replay. That check could need a challenge of its own, and two
+    // nodes that have just started would each wait for the other's proof.
     if (plaintext[0] === controls.challenge) sendControl(from, session, controls.proof, cookie)
     if (plaintext[0] === controls.proof && sessions.prove(opened, cookie)) deliverWaiting(session, receive)
   }

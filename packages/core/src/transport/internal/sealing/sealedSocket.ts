@@ -17,7 +17,7 @@ import { type OpenConnection, reset, toSocket } from "./openConnection.ts"
 import { Records } from "./records.ts"
 import { refuse, type Sealing } from "./sealing.ts"
 
-/** Tells the reader that bytes have arrived, but no whole record with data. */
+/** An empty chunk, which tells the reader that bytes have arrived, but that there is no decrypted data yet. */
 const progressSignal = [new Uint8Array(0)] as const
 
 export const make = Effect.fnUntraced(function*(
@@ -73,7 +73,8 @@ export const make = Effect.fnUntraced(function*(
       keys.all.some((key) => records.peerHolds(key)) ? sendProofs : Effect.ignore(abort("RemovedKey"))
     )
   )
-  // `watch` has already run the check once. It has failed if the key was removed during the handshake.
+  // `keys.watch` runs the check above once immediately. That check sets `failure` if the key of this connection was
+  // removed during the handshake.
   if (failure !== undefined) return yield* failure
 
   const connection: Connection = {

@@ -8,7 +8,10 @@ import type { Cipher } from "../../Cipher.ts"
 import type { RefusalReceiver, Transport } from "../../Transport.ts"
 import type { ClusterKeys } from "./clusterKeys.ts"
 
-/** The steps of the migration to sealed messages, in order. */
+/**
+ * The steps of the migration to sealed messages, in order: the node accepts sealed traffic, then also sends it, and
+ * finally refuses plain traffic.
+ */
 export const modes = ["accept", "send", "require"] as const
 
 export interface Sealing {

@@ -12,8 +12,8 @@
  * the cluster key and the random session id. The timestamp is Unix time in microseconds, modulo 2^48. It grows with
  * each envelope, so it also serves as the nonce.
  *
- * An envelope is fresh if this node cannot have accepted it before. If the timestamp does not show that, the node sends
- * a challenge with a random cookie, and the peer sends the cookie back as a proof. Challenges and proofs are control
+ * An envelope is "fresh" if it is certainly not a replay. If the timestamp cannot rule out a replay, the node sends a
+ * challenge with a random cookie, and the peer sends the cookie back as a proof. Challenges and proofs are control
  * messages, which have an odd timestamp.
  */
 import type { Clock } from "effect/Clock"
@@ -110,7 +110,7 @@ export class Sessions {
 
   /**
    * @param seed secret random bytes, from which session ids and cookies are derived
-   * @param age microseconds for which the process counts as running already. Only a test may use more than 0
+   * @param age how long the process pretends to have been running, in microseconds. Only a test may use more than 0
    */
   constructor(cipher: Cipher["Service"], clock: Clock, seed: Uint8Array, age = 0) {
     this.#cipher = cipher
@@ -181,8 +181,8 @@ export class Sessions {
     const id = envelope.subarray(keyIdSize, timestampAt)
     const timestamp = readTimestamp(envelope, timestampAt)
     for (const key of keys) {
-      // Look the session up by both the cluster key and the session id, so that the holder of a removed key cannot
-      // continue its session.
+      // Look the session up by both the cluster key and the session id. With the id alone, a peer could keep using its
+      // session after the cluster key of that session was removed.
       const name = key.fingerprint + toText(id)
       const known = this.#peers.get(name)
       const cipher = known?.cipher ?? this.#cipherOf(key, id)
@@ -258,15 +258,17 @@ export class Sessions {
     return challenge.cookie
   }
 
-  /** Returns whether a cookie answers the challenge. A correct answer tells this node the clock of the peer's session. */
+  /**
+   * Returns whether a cookie answers the challenge. A correct answer also tells this node the time on the peer's clock.
+   */
   prove({ session, timestamp }: Opened, cookie: Uint8Array): boolean {
     const now = this.#now()
     const { challenge } = session
     if (challenge === undefined || now - challenge.at > challengeTimeout) return false
     if (!timingSafeEqual(challenge.cookie, cookie)) return false
-    // The peer has sealed this proof after `challenge.at`. Go back from its timestamp by the time between
-    // `completeSince` and the challenge. All envelopes from that timestamp onwards were sealed after this node began to
-    // record envelopes.
+    // Calculate `notBefore` on the peer's clock. For example, this node may have been recording envelopes for 5 s when
+    // it made the challenge. The proof was sealed after the challenge, so any envelope that is at most 5 s older than
+    // the proof was sealed after the recording began. The replay window detects copies of such envelopes.
     if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)
     session.offset = timestamp - now
     session.challenge = undefined
