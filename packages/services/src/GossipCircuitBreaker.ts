@@ -47,9 +47,12 @@ const make = Effect.fnUntraced(function*(options: Options) {
   const local = yield* CircuitBreaker.CircuitBreakerStore
 
   /**
-   * Runs when enough nodes have voted to open a circuit. If this node's circuit is closed, opens it for a duration of
-   * zero, because the votes already decide how long calls are refused. The opening has two effects: this node ignores
-   * the outcomes of its running calls, and it begins with a trial call when the votes have ended.
+   * Runs when enough nodes have voted to open a circuit. If this node's circuit is closed, the function opens it for a
+   * duration of zero.
+   *
+   * The duration can be zero because calls are refused anyway while the votes last. The circuit is opened for two other
+   * effects: this node ignores the outcomes of its running calls, and it begins with a trial call when the votes have
+   * ended.
    */
   const follow = Effect.fnUntraced(
     function*(key: string) {

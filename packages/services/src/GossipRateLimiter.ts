@@ -12,9 +12,9 @@
  * count that it has seen. If the first owner was only slow, it may also process the check, which then consumes its
  * tokens twice.
  *
- * After a crash or a partition, the owner continues from the count that leaves the fewest tokens, among those that the
- * live nodes have seen. Effect's adaptive limits, which learn a rate from the responses of a server, start from scratch
- * when their owner changes. A node keeps 1,000,000 counts, and then drops the oldest with a warning.
+ * After a crash or a partition, the live nodes may have different counts for a key. The owner then continues from the
+ * count that leaves the fewest tokens. Effect's adaptive limits, which learn a rate from the responses of a server,
+ * start from scratch when their owner changes. A node keeps 1,000,000 counts, and then drops the oldest with a warning.
  *
  * @since 0.1.0
  */

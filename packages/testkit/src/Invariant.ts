@@ -251,8 +251,8 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
     const touch = (names: Iterable<string>, at: number) => {
       for (const name of names) touchedAt.set(name, at)
     }
-    // Calculates again which nodes the active faults affect, after a node has started or left. The sizes of the groups
-    // have then changed, so the other group may now be the smaller one.
+    // Runs after a node has started or left. A fault between two groups affects the smaller group, and the other group
+    // may now be the smaller one. Its nodes are then added to the affected nodes.
     const regroup = () => {
       for (const { fault, touched } of active.values()) {
         for (const name of touchedBy(fault, members())) touched.add(name)

@@ -576,7 +576,8 @@ const build = Effect.fnUntraced(function*<R, E>(
     const { node, process } = yield* nodes.running(name)
     const outer = yield* Effect.context<Exclude<R2, Services | R | Scope.Scope>>()
     const context = Context.add(Context.merge(outer, process.context), Scope.Scope, process.scope)
-    // `yieldNow` makes the effect wait while the node is paused
+    // Begin with `yieldNow`, which hands the fiber to the node's scheduler. The effect then does not start while the
+    // node is paused.
     const fiber = yield* Effect.forkDetach(
       Effect.provideContext(Effect.andThen(Effect.yieldNow, effect), context as Context.Context<R2>),
       { startImmediately: true }
@@ -764,8 +765,8 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
       yield* startNodes
       yield* simulation.inject(faults.filter((fault) => !isInitial(fault)))
       const value = yield* Effect.scoped(program(simulation))
-      // Advance to the end of the last fault. A deploy can inject a further fault in the meantime, so repeat until that
-      // end no longer changes.
+      // Advance to the end of the last fault. In the meantime, a deploy can inject a further fault that ends later, so
+      // repeat this until the end no longer changes.
       for (let end: number | undefined; end !== injection.endsAt();) {
         end = injection.endsAt()
         yield* simulation.advance(Math.max(0, end - injection.now()))
@@ -966,7 +967,8 @@ const search = <A, E, R, E2>(
         seeds: yield* Search.seedsOf(seeds),
         faults: Arbitrary.isArbitrary(faults)
           ? faults
-          // without host names, the other nodes cannot find a node that restarts at a new address
+          // By default, let nodes restart at a new address (`moves`) only if the simulation has host names. Without
+          // them, the other nodes could not find a node that has moved.
           : yield* Search.faultsOf(nodes.map(({ name }) => name), { moves: options.hosts !== undefined, ...faults }),
         maxShrinks,
         onRun,

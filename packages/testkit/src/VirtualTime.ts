@@ -310,7 +310,7 @@ const runGuarded = <A, E>(
     fiber?.interruptUnsafe()
     loop.run(isDone, loop.now + limit)
   } catch {
-    // report the original problem, even if a finalizer also fails
+    // Ignore a failure of the finalizers, so that the original problem is reported.
   }
   return Exit.die(defect)
 }

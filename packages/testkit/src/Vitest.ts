@@ -275,7 +275,7 @@ const writeTimeline = async (name: string, content: string): Promise<string | un
       }).pipe(Effect.provide(NodeFileSystem.layer))
     )
   } catch {
-    // without a timeline, the test still reports its failure
+    // Ignore the error, so that the test still reports its own failure, only without a timeline.
     return undefined
   }
 }

@@ -78,8 +78,8 @@ export const Options = Schema.Struct({
 
   /**
    * Maximum number of connections that peers can have open at the same time, 1 to 1,000,000. Each one needs a file
-   * descriptor. Above the limit, an unfinished handshake is closed. If there is none, the host with the most connections
-   * loses its newest one. Default: 4096.
+   * descriptor. Above the limit, the transport closes a connection that has not finished its handshake. If all have
+   * finished it, the host with the most connections loses its newest one. Default: 4096.
    */
   maxInboundConnections: OptionSchema.integer(4096, { minimum: 1, maximum: 1_000_000 })
 })

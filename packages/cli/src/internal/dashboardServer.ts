@@ -42,8 +42,8 @@ const listen = (port: number) =>
  * Serves the dashboard until the scope closes, and returns its URL.
  *
  * With `requiresToken`, the page requires a newly generated token, which the URL contains. The page never gets the
- * nodes' own token (`GOSSIP_HTTP_TOKEN`). An open page keeps sending its token to this port, so a program that listens
- * there later could steal that token.
+ * nodes' own token (`GOSSIP_HTTP_TOKEN`). The reason is that an open page keeps sending its token to this port after
+ * the command has ended, so a program that listens there later could steal it.
  */
 export const serve = Effect.fnUntraced(
   function*(source: Source, port: Option.Option<number>, { requiresToken }: { readonly requiresToken: boolean }) {

@@ -72,11 +72,11 @@ export class Build {
   }
 
   /**
-   * Runs before a successful build releases its layers. If the layers are released because of a failure, it marks each
-   * node as not ready on which another build has failed.
+   * Runs before a successful build releases its layers. If a failure causes the release, this method makes those of the
+   * build's nodes unready on which another build has failed.
    *
-   * This happens if two applications share a node, one fails to build, and nobody catches the failure. Effect then also
-   * releases the other application. The node must not be ready meanwhile, because a rolling deploy would continue.
+   * For example, the applications A and B share a node. A has been built, B fails to build, and nobody catches the
+   * failure. Effect then releases A too. The node must not be ready meanwhile, because a rolling deploy would continue.
    */
   beforeRelease(exit: Exit.Exit<unknown, unknown>): void {
     if (Exit.isSuccess(exit)) return

@@ -12,9 +12,8 @@ export const handshakeTimeout = 10_000
 const capacity = 256
 
 /**
- * At the limit, a new connection normally displaces the oldest one. But if any host has more than this many handshakes
- * in progress, the host with the most loses a connection instead. The number is well above 1, because an honest member
- * can have several handshakes at once.
+ * A host with more than this many handshakes in progress is the first to lose a connection when the limit is reached.
+ * The number is well above 1, because an honest member can have several handshakes at once.
  */
 const fairShare = 32
 

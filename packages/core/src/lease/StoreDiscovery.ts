@@ -152,8 +152,8 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     if (failure !== undefined) return yield* failure
     const reading = ++readings
     const entries = (yield* store.list).filter(({ key }) => key.startsWith(prefix) && key !== record.key)
-    // Ignore the versions in this list if a later request was answered first. Any change of a version counts as a
-    // renewal, so the outdated versions of this list would look like renewals.
+    // Ignore the versions in this list if a later request was answered first. `Staleness` takes any change of a version
+    // for a renewal, so a step back to an older version would make a crashed node look alive.
     if (reading > observed) staleness.observe(entries)
     observed = Math.max(observed, reading)
     // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no

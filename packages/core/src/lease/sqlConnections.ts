@@ -70,7 +70,7 @@ export const sqlite = (sql: SqlClient, options?: { readonly fsync?: boolean }): 
  */
 const probeTimeout = 2000
 
-/** A statement that has waited this many milliseconds for the reserved connection also asks the pool for one. */
+/** A statement that has waited this many milliseconds for the dedicated connection also asks the pool for one. */
 const maxQueueTime = 50
 
 /**
@@ -101,8 +101,9 @@ export const postgres: (
       drop: RcRef.invalidate(dedicated)
     }))
     const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
-    // If the reserved connection is busy, also ask the pool, and use the connection that is free first. A connection
-    // runs one statement at a time, so a queue for it would multiply the latency of a slow server.
+    // If the dedicated connection stays busy for `maxQueueTime`, also ask the pool, and use the connection that is free
+    // first. A connection runs one statement at a time, so on a slow server each queued statement would wait for all
+    // those before it.
     const either = Effect.raceFirst(own, pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never)))
     const lend = (reserve: typeof pooled): WithConnection => (use) =>
       Effect.scoped(Effect.flatMap(

@@ -50,7 +50,10 @@ export type Part = Partial<
 export type Lookup = (key: string) => Effect.Effect<Schema.Json | undefined>
 
 /**
- * Makes a warning appear as a problem in the status document. Use only a fixed set of kinds.
+ * Makes a warning appear as a problem in the status document.
+ *
+ * You can choose `kind` freely, but use a constant such as `"QueueFull"`, because the node keeps a list and a metric
+ * for each kind as long as it runs. Put a variable part, such as the name of the queue, into `about`.
  *
  * @category models
  * @since 0.1.0

@@ -20,7 +20,7 @@ export class EntryPacker {
 
   /**
    * @param room number of bytes in a message of `maxBytes` bytes that the entries can use
-   * @param limit the size at which the message takes no further entries. Only a single entry may exceed it
+   * @param limit maximum size of a message with several entries. With a single entry, only `maxBytes` applies
    */
   constructor(room: number, maxBytes: number, limit = Infinity) {
     this.room = room

@@ -154,8 +154,8 @@ export class RangeComparison<Key> implements Comparison {
   /** The ranges that this node must still compare. The last element is compared next. */
   readonly #unknown: Array<Path> = []
   /**
-   * The ranges whose entries did not all fit into the peer's response. This node has already found the entries that the
-   * peer lacks in these ranges.
+   * The ranges whose entries did not all fit into the peer's response. This node asks for them again, but only to fetch
+   * entries, because it already knows which entries the peer lacks in these ranges.
    */
   readonly #unsent: Array<Path> = []
   /**

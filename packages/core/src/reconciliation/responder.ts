@@ -52,7 +52,7 @@ type Request<Tag extends SessionRequest["_tag"]> = Extract<SessionRequest, { rea
  * Merges the entries in a request, and then returns the response. Returns `undefined` if the request is malformed.
  *
  * @param maxBytes maximum size of the response
- * @param limit the size at which the response takes no further entries. Only a single entry may exceed it
+ * @param limit maximum size of a response with several entries. With a single entry, only `maxBytes` applies
  */
 export const respond = <Key>(
   set: Reconcilable<Key>,

@@ -17,9 +17,12 @@
  * An _item_ is a 64-bit hash of an entry. The nodes compare either hashes of _ranges_ of their sets (see `ranges.ts`),
  * or _coded symbols_, which are XOR sums of subsets of the items (the strategy `rateless`, see `internal/rateless.ts`).
  *
- * The caller sends each request that `next` returns to the peer, and passes the response to `receive`. The caller can
- * abandon a session at any time, because the next session finds the remaining differences. A session first requests the
- * missing entries, and then sends its own. This order avoids sending entries for which the peer has newer versions.
+ * For example, this node has the entries A and B, and the peer has A and C. The checksums differ, so the nodes compare
+ * their items. The comparison finds that this node lacks C, and that the peer lacks B. The session first requests C,
+ * and then sends B. It uses this order because C may be a newer version of B, and B then need not be sent.
+ *
+ * A session does no I/O. The caller sends each request that `next` returns to the peer, and passes the response to
+ * `receive`. The caller can abandon a session at any time, because the next session finds the remaining differences.
  *
  * Several requests for ranges or for missing entries can be open at once, so that the peer prepares a response while
  * this node merges another one. Their responses can arrive in any order. The session begins to send its own entries,
@@ -45,7 +48,7 @@ export interface Options {
   readonly mode: Mode
   /** Maximum size of a request or a response, at least 16 KiB. */
   readonly maxBytes: number
-  /** The size at which a request takes no further entries. Only a single entry may exceed it. */
+  /** Maximum size of a request with several entries. A request with a single entry may be up to `maxBytes` large. */
   readonly limit?: number | undefined
   /** Maximum number of coded symbols. If `rateless` needs more, the session compares ranges instead. */
   readonly maxSymbols: number
@@ -54,9 +57,11 @@ export interface Options {
 }
 
 /**
- * Default options. 32,768 symbols are enough for 24,000 differences, and need 0.5 MB at each node. Above 24,000
- * differences the session compares ranges, which at that scale causes no more traffic than symbols. Comparing two
- * million items takes about 4000 requests.
+ * Default options.
+ *
+ * - `maxSymbols`: 32,768 symbols are enough for 24,000 differences, and need 0.5 MB at each node. With more
+ *   differences, the session compares ranges, which at that scale causes no more traffic than symbols.
+ * - `maxRequests`: a comparison of two million items takes about 4000 requests.
  */
 export const defaults: Options = {
   strategy: "rateless",
@@ -165,9 +170,8 @@ export class Session<Key> {
 
   /** Returns a request that does not depend on the responses to the open ones, if there is such a request. */
   #overlapping(shares: number): SessionRequest | undefined {
-    // Request missing entries if no comparison runs, or if too many are missing. The first condition also holds before
-    // the comparison, while the checksums are compared. That does no harm: no item is known to be missing then, so
-    // `#nextWants` returns no request.
+    // Request missing entries if the comparison has ended, or if too many are missing. `#comparison` is also undefined
+    // while the first request is open. No item is known to be missing then, so `#nextWants` returns no request.
     if (this.#comparison === undefined || this.#lacking.size > maxFound) return this.#nextWants()
     if (this.#comparison !== this.#ranges || this.#surplus.size > maxFound) return undefined
     const request = this.#ranges.next(shares)

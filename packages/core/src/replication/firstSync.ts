@@ -8,12 +8,18 @@
  *   exchange of entries    <->   see `internal/sync/exchanges.ts`
  * ```
  *
- * The node asks the members in rounds. If a member's copy is `Synced`, the node completes an exchange with that member,
- * which is called a *source*. If no reachable member is synced, for example because all nodes start at once, the node
- * merges the copies that differ from its own, and then counts as synced.
+ * The node asks the members in rounds, until one of two cases applies:
  *
- * A starting node first needs an answer from one of the *ready nodes* (`ReadyNodes`). These are the nodes that,
- * according to the discovery, have finished starting and still run. They would have the data, if the cluster has any.
+ * - **A member is synced.** For example, a fourth node joins a running cluster of three. The node loads the data from
+ *   that member, which is called a *source*.
+ * - **No member is synced.** For example, all three nodes of a cluster start at once, each with its own store. The node
+ *   merges the copies that differ from its own, and then counts as synced.
+ *
+ * New nodes that are cut off from a running cluster also find no synced member, but they must not serve reads without
+ * its data. So the node first checks the *ready nodes* (`ReadyNodes`): the nodes that, according to the discovery, have
+ * finished starting and still run. If such nodes exist, the second case applies only after at least one of them has
+ * answered.
+ *
  * In this file, the *seed* is the ready member that has accepted the join of this node (`lifecycle.source()`).
  */
 import * as Clock from "effect/Clock"
@@ -45,9 +51,10 @@ export const sourceGrace = 60_000
 
 /**
  * The node first asks one member that probably has the data, and waits `sourceHedgeDelay` milliseconds for its answer.
- * After that, it asks only `maxStandIns` other members, until the first one answers or its request fails. The reason:
- * if many nodes join at once, the member with the data is slow, and the new nodes would otherwise all open connections
- * to each other.
+ * While that request is still open, the node asks at most `maxStandIns` other members.
+ *
+ * The limit matters when many nodes join at once. The member with the data is then slow, and without the limit, the new
+ * nodes would all open connections to each other.
  */
 const sourceHedgeDelay = 1500
 const maxStandIns = 2
@@ -105,12 +112,13 @@ export const watchProgress = Effect.fnUntraced(function*(
 })
 
 /**
- * Selects the peers that may have data which the seed lacks. The function uses the incarnation of a member as its start
- * time, because that is the initial value of an incarnation.
+ * Selects the peers that may have data which the seed lacks, in the order in which to ask them:
  *
- * The peers that have started before the seed come first. Younger peers follow, because clocks can be wrong. The result
- * leaves out the younger peers that have started together with this node. But the result always contains at least one
- * peer, if there is any besides the seed.
+ * 1. The peers that have started before the seed.
+ * 2. The younger peers, because a wrong clock can make an old peer look young. Newcomers, which have started together
+ *    with this node, are left out. If that would leave the result empty, it contains the oldest newcomer.
+ *
+ * The function uses the incarnation of a member as its start time, because that is the initial value of an incarnation.
  */
 const secondSources = (seed: Peer, self: Member, peers: ReadonlyArray<Peer>, members: ReadonlyArray<Member>) => {
   const incarnations = new Map(members.map(({ id, incarnation }) => [id, incarnation]))
@@ -179,12 +187,13 @@ class Search {
   readonly #isPromising = ({ peer, state }: Report): boolean => state?.copy === "Synced" && !this.#failed.has(peer.id)
 
   /**
-   * Returns whether the answers of these ready nodes prove that the cluster has no synced copy. Usually, one ready node
-   * without the collection is enough. But the answers of two kinds of nodes prove nothing. If only such nodes have
-   * answered, this node needs an answer from every ready node. The two kinds are:
+   * Returns whether the answers of these ready nodes, none of which is synced, prove that the cluster has no synced
+   * copy. That is the case if every ready node has answered, or if one answer is conclusive. An answer is conclusive
+   * unless it comes from:
    *
    * - A node that is leaving or has closed the collection. It may have handed its data over to an unreachable node.
-   * - A node without `Gossip.provideNode` (`isPlain`). It may open the collection later.
+   * - A node that runs without `Gossip.provideNode` (`isPlain`). Such a node can be ready before it opens the
+   *   collection.
    */
   #areEnough(ready: ReadonlyArray<Report>): boolean {
     return ready.some(({ state }) => state?.isLeaving === false && state.isPlain !== true) ||
@@ -192,9 +201,9 @@ class Search {
   }
 
   /**
-   * Returns whether an answer comes from a ready node. The seed counts as one, because it has said at the join that it
-   * is ready. But if the seed now reports `Syncing`, the seed does not count, because a new process that is not ready
-   * may have taken its name.
+   * Returns whether an answer comes from a ready node. The seed has said at the join that it is ready, so its answer
+   * counts too, unless that answer is `Syncing`. In that case, a new process that is not ready may have taken the name
+   * of the seed.
    */
   readonly #hasBeenReady = ({ peer, state }: Report): boolean => {
     const { readyNodes, source } = this.#parts.lifecycle
@@ -210,8 +219,10 @@ class Search {
 
   /**
    * Asks a member for the state of its copy. If the member is synced, the function asks again over a connection,
-   * because the member is useful only if a connection reaches it. The node needs only one source, so it connects to one
-   * member at a time. The next member gets its turn after at most `hedgeDelay` milliseconds.
+   * because the data can be loaded only over a connection.
+   *
+   * The node needs only one source, so concurrent calls take turns to connect. A call that has no answer after
+   * `hedgeDelay` milliseconds gives its turn to the next call, and then asks once more.
    */
   readonly #askForSource = (peer: Peer): Effect.Effect<Report> =>
     Effect.gen({ self: this }, function*() {
@@ -277,7 +288,8 @@ class Search {
       const near = nearSources(yield* membership.self, yield* Random.shuffle(members.localZone), membership)
       const reports = yield* within(secondTimeout, askInWaves(near.slice(0, maxSecond), copies.ask, this.#isPromising))
       const peer = reports?.find(this.#isPromising)?.peer
-      // Do not add the peer to `#sources`, because a later round would then fetch from this peer instead of the seed.
+      // Call `copies.exchange` instead of `#fetch`, which would add the peer to `#sources`. A later round would then
+      // prefer this peer to the seed.
       if (peer === undefined || (yield* copies.exchange(peer, "Fetch"))) return true
       this.#failed.add(peer.id)
       return false

@@ -10,7 +10,8 @@ const connectTimeout = 500
 
 /**
  * Returns false if the connection is refused or the socket file is missing, and true in all other cases. On the same
- * machine, such an error proves that the process has ended.
+ * machine, such an error normally means that the process has ended. On systems other than Linux, a frozen process can
+ * also refuse connections.
  */
 export const mayBeListening = (target: Net.NetConnectOpts) =>
   Effect.callback<boolean>((resume, signal) => {

@@ -2,9 +2,10 @@
  * Keeps the records of local discovery in files, so that a node needs no database.
  *
  * Each node has one record, such as `node-3f9a.json`, and only that node writes it. So the files need no lock. The node
- * writes a temporary file (a "draft") and renames it, so that a reader never sees half of a record. The discovery
- * (`StoreDiscovery`) deletes a record that nobody renews, if the record is valid or empty. It never deletes a record
- * with content that it cannot decode.
+ * writes a temporary file (a "draft") and renames it, so that a reader never sees half of a record.
+ *
+ * The discovery (`StoreDiscovery`) cleans up after crashed nodes: it deletes the valid and the empty records that
+ * nobody renews. It keeps a record that it cannot decode, because that record may belong to another release.
  */
 import { LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/Lease"
 import type { Entry, LeaseStore } from "@effect-gossip/core/lease/LeaseStore"

@@ -5,9 +5,13 @@
  * collection has numbered stores, `<directory>/<cluster>/<collection>/<number>`, and a process claims (locks) a free
  * one. It does this separately for each collection, because the processes may open different collections.
  *
- * The process then merges all other free stores into its own, and deletes them. There are two reasons. A free store may
- * hold the last writes of a crashed process. A free store may also hold keys that are deleted later. Once the cluster
- * has removed the tombstones of those keys, a process that opened the old store would bring the keys back.
+ * The process then merges all other free stores into its own, and deletes them. For example, three processes stop, and
+ * only one starts again. It takes one store, and merges the other two, because they may hold the last writes of their
+ * processes.
+ *
+ * A store must not stay unused for another reason too. Suppose that it holds a key that the cluster deletes later. The
+ * cluster remembers a deletion (as a tombstone) only for a limited time. A process that opened the old store after that
+ * time would bring the key back.
  */
 import { Names } from "@effect-gossip/core/internal"
 import type { Readiness } from "@effect-gossip/core/node/Readiness"

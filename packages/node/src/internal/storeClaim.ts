@@ -80,7 +80,7 @@ class Claims {
 
 /**
  * Claims all free stores. `own` is the most recently written one, and stays locked until the scope closes. `others` are
- * the rest, and stay locked until the caller runs `releaseOthers`.
+ * the rest. The caller merges them into `own`, and then unlocks them with `releaseOthers`.
  */
 export const claim = Effect.fnUntraced(function*(folder: string) {
   const claims = new Claims(yield* loadTryLock)

@@ -38,8 +38,8 @@ export const make = (store: PersistenceStore) => {
       const write = (result: Exit.Exit<A, E>) => {
         if (!valid.has(run) || Exit.hasInterrupts(result)) return Effect.void
         if (written !== undefined && written.add(run.id).size > maxWritten) written = undefined
-        // Check again after the write. If the key was invalidated in the meantime, its removal may have finished before
-        // the write, so remove it once more.
+        // Check again after the write. If the key was invalidated in the meantime, the invalidation may have removed
+        // the key before this write stored the outdated result. So remove the key once more.
         return Effect.onExit(store.set(key, result), () => valid.has(run) ? Effect.void : removeOne(run.id))
       }
       valid.add(run)

@@ -98,8 +98,8 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
   const unsent = new Set<string>()
   let latest = 0
 
-  // A failure is ignored here. The number of the failed batch is not reused, so the other nodes notice that a batch is
-  // missing.
+  // Ignore a failure to publish. The number of the failed batch is not reused, so the other nodes notice that a batch
+  // is missing, and drop everything.
   const publish = (isLast: boolean) =>
     Effect.suspend(() => {
       latest++
@@ -128,7 +128,8 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
 })
 
 /**
- * Returns the members whose invalidations may not reach this node.
+ * Returns the members whose invalidations may not reach this node. The subscriber treats the senders on these members
+ * as if they had left `Presence`, and so soon drops everything.
  *
  * While most members are alive, the result is empty. A suspect member is then no problem: either other nodes still
  * forward its invalidations, or they soon declare it dead.

@@ -1,17 +1,19 @@
 /**
  * Decides whether a node may have missed cache invalidations, and must therefore drop its whole cache.
  *
- * A sender publishes invalidated keys in numbered batches, and marks the last batch before it stops. While it runs, it
- * is "listed": it has an entry in `Presence` with the number of its latest batch. This node has missed nothing if it
- * has received all numbers, and each sender is either listed or has sent its last batch. A sender that disappears
- * without a last batch is "lost".
+ * A sender publishes invalidated keys in numbered batches, and marks its last batch before it stops. While it runs, it
+ * is "listed": it has an entry in `Presence` with the number of its latest batch. There are two signs of a loss.
  *
- * For example, a sender is listed with the number 7, but only the batches 1 to 6 have arrived. If batch 7 is still
- * missing after 5 s, the node drops its cache.
+ * The first sign is a missing number. For example, a sender is listed with the number 7, but only the batches 1 to 6
+ * have arrived. If batch 7 is still missing after 5 s, the node drops its cache.
  *
- * The gap detection of a topic is not enough for this. A topic does not know that a sender is cut off or has crashed,
- * or that some keys were never published. And it notices the loss of a last message only after a time that grows with
- * the cluster.
+ * The second sign is a "lost" sender: one that has not been listed for 5 s, and whose last batch has not arrived. It
+ * has crashed or is cut off, so it may have changed data without telling this node. The node drops its cache then, and
+ * once more if the sender returns.
+ *
+ * The batches travel on a `Topic`, which also reports missing messages, but those reports are not enough. A topic does
+ * not know that a sender is cut off or has crashed, or that some keys were never published. It also notices the loss of
+ * a last message only after a time that grows with the cluster.
  *
  * All times are in milliseconds.
  */
@@ -23,16 +25,19 @@
 const gracePeriod = 5000
 
 /**
- * A node that has lost all senders drops its cache a second time after this delay. The reason is that the node may
- * itself be cut off, while the senders still change data. There is no third drop, because the senders may really have
- * crashed, and the surviving node would then keep losing its cache.
+ * If a sender is lost and no other sender is listed, the node drops its cache a second time after this delay. The node
+ * may itself be cut off, so the values that it has cached since the first drop may be outdated too. There is no third
+ * drop, because the senders may really have crashed, and the surviving node would then keep losing its cache.
  */
 const repeatTime = 60_000
 
 /** After this time, the node assumes that a lost sender has ended. */
 const maxLostTime = 24 * 3_600_000
 
-/** Old batches can arrive for this long after a join, or after the end of their sender. */
+/**
+ * For this long after this node has joined, it can still receive batches from before the join. The batches of a sender
+ * that has ended can arrive equally late.
+ */
 const replayTime = 60_000
 
 /**
@@ -48,7 +53,7 @@ const maxAhead = 16_384
 
 interface Sender {
   readonly node: string
-  /** This node has all batches up to this number, or has dropped its cache after them. */
+  /** No batch up to this number is a concern any more: it has arrived, or the node has dropped its cache since. */
   covered: number
   latest: number
   /** The numbers of the batches that have arrived while an earlier batch is missing. */
@@ -61,7 +66,7 @@ interface Sender {
   isFinished: boolean
   /**
    * Whether this node has first heard of the sender shortly after its own join, and has never seen it listed. Such a
-   * sender has probably ended before the join, and its batches are old.
+   * sender has probably ended before the join, so the node does not drop its cache for that sender's missing batches.
    */
   isReplayed: boolean
   /** The time since which the sender is not listed, or `undefined` while it is listed. */
@@ -113,8 +118,9 @@ export class LossDetector {
 
   list(node: string, id: number, latest: number, now: number): void {
     const sender = this.#sender(node, id, now)
-    // Drop the cache when a lost sender returns, or when another sender appears after a loss, as in a deploy. The cache
-    // was already dropped at the loss, but the lost sender may have kept changing data since then.
+    // Drop the cache when a lost sender returns, because it may have changed data since the drop at its loss. Do the
+    // same when another sender appears after a loss. In a deploy, the lost sender never returns, but it may have
+    // changed data until the new sender replaced it.
     const replacesLostSender = sender.unlistedAt !== undefined && this.#hasUnreplacedSender
     if (sender.isLost || replacesLostSender) {
       this.markMissed()

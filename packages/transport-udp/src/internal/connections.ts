@@ -25,8 +25,10 @@ const maxLingering = 128
 /**
  * Limits the number of incoming connections, and shares this limit fairly between the remote hosts.
  *
- * A single host may use the whole capacity while no other host needs it. Above the limit, the caller first gets the
- * chance to close an unfinished handshake. If there is none, the host with the most connections loses its newest one.
+ * A single host may use the whole capacity while no other host needs it. When a new connection exceeds the limit,
+ * another one has to close. The first choice is a connection that has not finished its handshake, which `makeRoom`
+ * closes. Otherwise the host with the most connections loses its newest one. For example, if host A has all 4096
+ * connections and host B connects, A loses one. If A connects once more, that new connection is closed.
  */
 class InboundLimit<A> {
   readonly #capacity: number
@@ -106,8 +108,8 @@ export const make = Effect.fnUntraced(function*(options: {
       const fail = (cause: unknown) =>
         resume(Effect.fail(shutdown.begun() ? errors.closed() : errors.connectFailure(to, cause)))
       socket.on("error", fail).on("close", fail).once("connect", () => {
-        // Refuse a socket that is connected to itself. TCP allows this if no server listens at a local port, and the
-        // system chooses the same port as the source.
+        // Refuse a socket that is connected to itself. This can happen when the node connects to a port of its own
+        // machine at which no server listens, and the system happens to choose that same port as the source port.
         if (socket.localPort === inet.port && socket.localAddress === socket.remoteAddress) {
           socket.destroy(new Error("nothing listens there"))
           return
@@ -155,9 +157,9 @@ export const make = Effect.fnUntraced(function*(options: {
   })
 
   /**
-   * Runs the handler of an incoming connection. The handler must finish its handshake, and confirm that by calling
-   * `admit` or `open` on the socket. The connection is reset if this takes over 10 s, or if there are too many
-   * unfinished handshakes and `HandshakeLimit` chooses this one to close.
+   * Runs the handler of an incoming connection. The handler must finish its handshake within 10 s, and confirm that by
+   * calling `admit` or `open` on the socket. Otherwise the connection is reset. It can be reset earlier, if there are
+   * too many unfinished handshakes and `HandshakeLimit` chooses this one to close.
    */
   const serve = Effect.fnUntraced(function*(from: Address, tcp: TcpConnection, handler: Effect.Effect<void>) {
     const fiber = yield* Effect.forkChild(Effect.ensuring(handler, tcp.admitted.open), { startImmediately: true })

@@ -30,7 +30,10 @@ interface Destination {
   readonly port: number
   /** Size of the last datagram to this peer, in bytes. */
   size: number
-  /** A failure that the system has reported after the last datagram. The next call of `send` returns this failure. */
+  /**
+   * A failure of an earlier datagram. The system reports a failure only after `send` has returned, so the next call of
+   * `send` for this peer returns it.
+   */
   problem: Problem
   readonly onSent: (error: Error | null) => void
 }

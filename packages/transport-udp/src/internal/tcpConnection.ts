@@ -1,6 +1,10 @@
 /**
  * Implements `Transport.Connection` on a TCP socket.
  *
+ * A connection can end in two ways. `close` sends the remaining bytes, and then lets the socket "linger": it stays open
+ * for up to 5 s, until the peer has closed its end too. `reset` ends the connection at once, and discards the unsent
+ * bytes.
+ *
  * Effect's `NodeSocket` is not used, because it cannot reset a connection, and because its close never finishes if the
  * peer stops reading.
  */
@@ -179,9 +183,9 @@ export class TcpConnection implements TcpSocket {
   // ---------------------------------------------------------------------------
 
   /**
-   * Closes the connection once the written bytes are sent. The socket stays open until the peer has closed too.
-   * Otherwise the kernel would answer further bytes of the peer with a reset, and would discard the bytes that it has
-   * not sent yet.
+   * Closes the connection once the written bytes are sent. The socket stays open until the peer has closed too. If the
+   * socket were freed earlier and the peer sent more bytes, the kernel would answer with a reset, and would discard
+   * this node's unsent bytes.
    */
   close(): void {
     this.#unread = []

@@ -34,8 +34,8 @@ export const forget = Command.make(
       })
     }
     const knowing = answers.find((answer) => statusAt(answer) !== undefined)
-    // Send the request even if no status document lists the member. Of the departed members, a document lists only the
-    // most recent ones, so the node may still know the name.
+    // Send the request even if no status document lists the member. A document lists only the members that have
+    // departed most recently, so the node may still know a member that departed earlier.
     const { target } = knowing ?? answers[0]!
     const path = `/forget?${new URLSearchParams({ name })}`
     yield* Effect.mapError(

@@ -24,7 +24,8 @@ const pause = 50
 /**
  * Returns a function that waits until this node knows one of the registered runners, or until none is registered.
  *
- * @param recoveryTime if the list has had only unknown runners, it must then stay empty for this many milliseconds
+ * @param recoveryTime once the list has shown only unknown runners, an empty list ends the wait only after this many
+ * milliseconds, because live runners can be missing from it for a while after a restart of the database
  */
 export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"]["getRunners"], recoveryTime: number) {
   const membership = yield* Membership

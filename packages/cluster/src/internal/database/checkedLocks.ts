@@ -1,10 +1,16 @@
 /**
- * Wraps the shard locks of another `RunnerStorage`, and checks them in the background.
+ * Wraps the shard locks of another `RunnerStorage`, so that a slow database does not make the runner lose its shards.
  *
- * Effect Cluster uses one setting both as the interval at which it refreshes its locks, and as the timeout of all its
- * calls to the storage. The interval must be short, so that entities stop in time after a lock is lost. But such a
- * short time is a bad timeout for a slow database. So this module answers a refresh without a query, by comparing the
- * expiry time of each lock with the clock. It also lets slow calls continue after their timeout.
+ * Effect Cluster uses one setting both as the interval at which it calls `refresh` to confirm its locks, and as the
+ * timeout of its calls for these locks. The interval must be short, such as 500 ms, so that entities stop soon after a
+ * lock is lost. But then a single query that takes 600 ms would stop all entities.
+ *
+ * So this module checks the locks in the background. Each successful **check** lets the runner use its locks for
+ * `lockTimeout`, counted from the start of the check. A regular `refresh` only compares that expiry time with the
+ * clock.
+ *
+ * A slow `acquire` also continues in the background after its timeout. The next `acquire` returns the locks that it has
+ * got.
  */
 import * as Clock from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -90,9 +96,9 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     times.checkInterval
   )
 
-  // Runs a call in a separate fiber, so that a timeout does not interrupt it, and checks the locks soon if the call
-  // fails. The check is needed because after an error or an interruption, the SQL storage replaces its session, and so
-  // loses all locks.
+  // Runs a call to the storage in a separate fiber, so that Effect Cluster's timeout does not interrupt it. After an
+  // interruption or an error, the SQL storage replaces its database session, and so loses all locks. An error can still
+  // occur, so it triggers an early check of the locks.
   const detached = <A>(call: Effect.Effect<A, PersistenceError>) =>
     Effect.flatMap(Effect.forkIn(Effect.onError(call, () => checks.runSoon), scope), Fiber.join)
 
@@ -142,8 +148,9 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     }),
     refresh: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
       const asked = [...shards]
-      // Effect Cluster refreshes a single shard before it stores a reply, so ask the storage in this case. But wait
-      // only briefly, and then decide by the clock, because Effect Cluster drops the reply if this call times out.
+      // A refresh of a single shard does query the storage, because Effect Cluster makes such a refresh before it
+      // stores a reply. Wait only briefly for the answer, and then decide by the clock, because Effect Cluster drops
+      // the reply if this call times out.
       if (asked.length === 1 && holds(asked[0]!)) {
         const answer = yield* Effect.forkIn(check(address, grantsOf(asked)), scope)
         yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
@@ -151,8 +158,9 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
       const isConfirmed = asked.length === 0 ? now() < availableUntil : !hasLostOne
       if (isConfirmed) return asked.filter(holds)
-      // Give up all locks and fail, because Effect Cluster then stops all entities immediately. If the shard were only
-      // left out of the result, its entities could run for 15 more seconds.
+      // Give up all locks and fail, because Effect Cluster then stops all entities immediately. Omitting a lost shard
+      // from the result would not be safe: Effect Cluster would let its entities finish their calls for up to
+      // `entityTerminationTimeout` (15 s by default).
       expire(grants.values())
       return yield* lockError(
         `the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`

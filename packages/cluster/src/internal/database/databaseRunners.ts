@@ -104,9 +104,9 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
   })
 
   /**
-   * Fails if there is a conflict, and unregisters this runner first. Both runners of a conflict can unregister at the
-   * same time. Each then pauses for a random time, so that they do not collide again. After the failure, Effect Cluster
-   * registers its runner again.
+   * If there is a conflict, unregisters this runner and fails. Effect Cluster then tries to register the runner again.
+   * Both runners of a conflict can unregister at the same time, so each pauses for a random time before it fails. Their
+   * next attempts then do not collide again.
    */
   const unregisterOnConflict = Effect.fnUntraced(function*(address: RunnerAddress, rows: Rows) {
     if (yield* count.checkCompatibility(conflictsIn(rows))) return
@@ -121,9 +121,10 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
   // the other members read the database.
   const storage = RunnerStorage.of({
     ...locks,
-    // If this runner has lost its locks and a conflict exists, omit its own row, so that Effect Cluster calls
-    // `register` again, which detects the conflict. This case occurs if a conflicting runner starts while this runner
-    // is frozen. The next heartbeat of this runner then revives its row, without a check for conflicts.
+    // If this runner has lost its locks and a conflict exists, omit its own row. Effect Cluster then calls `register`
+    // again, which detects the conflict. For example, this runner freezes, and a runner with another number of shards
+    // starts meanwhile. When this runner resumes, its next heartbeat revives its row, and a heartbeat does not check
+    // for conflicts.
     getRunners: Effect.map(
       list.get,
       (rows) => withoutLabels(hasLostLocks && conflictsIn(rows).length > 0 ? rows.filter((row) => !isOwn(row)) : rows)

@@ -25,8 +25,9 @@ const reset = (backend: string) => `SELECT pg_advisory_unlock_all()::text,
   WHERE ${SharedSessions.backend} = '${backend}'`
 
 /**
- * A statement that ends the lock session from another session. It is needed if a pooler has taken the session from this
- * runner, because the pooler's other clients could keep the session open, with its locks, forever.
+ * Returns a statement that ends the lock session from another session. It is needed if a connection pooler has moved
+ * this runner's connection to another session. The runner can then no longer free its locks, and the pooler's other
+ * clients could keep the lock session open forever.
  */
 const terminate = (
   server: string,
@@ -79,8 +80,8 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   const backend = yield* readBackend
   const [server = "", pid = ""] = backend.split(" ")
 
-  // Free the locks when the scope closes. If an earlier statement was interrupted, or the unlock statement times out,
-  // the SQL client closes the connection, which also frees the locks.
+  // Free the locks when the scope closes. No statement is needed if an earlier one was interrupted, because the SQL
+  // client has then closed the connection, which frees the locks. The same happens if the `reset` statement times out.
   yield* Effect.addFinalizer(() =>
     isInterrupted ? Effect.void : pooled.executeValuesUnprepared(reset(backend), []).pipe(
       Effect.tap((rows) => rows.length > 0 ? Effect.void : pooled.executeValuesUnprepared(terminate(server, pid), [])),

@@ -1,10 +1,13 @@
 /**
- * Manages the PostgreSQL session that holds this runner's advisory locks, and replaces it when it fails. A failed
- * session keeps its locks until the entities that run under them have stopped.
+ * Manages the PostgreSQL session that holds this runner's advisory locks, and replaces it when it fails.
  *
- * Each session has its own `SqlRunnerStorage`, so that the error recovery of that storage is never used. This recovery
- * would free the locks at the first error. After one failed attempt to connect, it would also wait for a third of
- * `shardLockExpiration`.
+ * For example, a statement fails while the runner hosts shard 17. The next operation opens a new session. But the
+ * failed session stays open until the entities of shard 17 have stopped. Closing it earlier would free the lock, and
+ * another runner could start the same entities while they still run here.
+ *
+ * Each session gets a new `SqlRunnerStorage` of Effect, so that the error recovery of that storage is never used. That
+ * recovery would free the locks at the first error. After one failed attempt to connect, it would also wait for a third
+ * of `shardLockExpiration`.
  */
 import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"

@@ -1,13 +1,15 @@
 /**
- * Records the owner of each advisory shard lock as a row in Effect's table `cluster_locks`.
+ * Records the owner of each advisory shard lock as a row in Effect's table `cluster_locks`, so that no shard runs twice
+ * after a failover or a restart of PostgreSQL.
  *
- * A failover or a restart of PostgreSQL frees all advisory locks. A runner whose connection hangs does not notice that,
- * and runs its entities for up to `lockTimeout`. Another runner must not take its shards during this time.
+ * Such an event frees all advisory locks. Suppose that runner A hosts shard 17, and that its connection only hangs. A
+ * does not notice the loss, and runs its entities for up to `lockTimeout`. Meanwhile, runner B gets the free lock of
+ * shard 17 from the new server, but must not use it yet.
  *
- * Unlike the lock, the row survives. It names the server that has granted the lock. If this is a **former server** (the
- * primary before the failover or restart), a runner takes the shard only after the owner has deleted its rows, or after
- * the owner's session would have timed out. The runner measures this wait on its own clock, so the clocks of the
- * servers do not matter.
+ * Unlike the lock, A's row survives, and it names the server that has granted the lock. So B sees that this is a
+ * **former server**: the primary before the failover or restart. B takes the shard only after A has deleted its rows,
+ * or after A's `sessionTimeout` has passed, by which time A has stopped its entities. B measures this wait on its own
+ * clock, so the clocks of the servers do not matter.
  */
 import type { LockSession } from "./lockSession.ts"
 import { namespace } from "./postgresUnlocks.ts"

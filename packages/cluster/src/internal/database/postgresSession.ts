@@ -1,10 +1,13 @@
 /**
- * Effect's `SqlRunnerStorage` for PostgreSQL, in which a runner is listed only while its **lock session** exists. That
- * is the database session that holds its advisory shard locks.
+ * Adapts Effect's `SqlRunnerStorage` for PostgreSQL, so that a dead runner leaves the list of runners without a wait
+ * for its heartbeat to expire.
  *
- * In the same session, each runner holds an advisory lock on its machine id. PostgreSQL frees all these locks when the
- * process dies, or when the session is idle for too long. The next process that reads the list of runners then deletes
- * the runner's row. No runner ends the session of another, and the application's connections are not changed.
+ * A runner holds the advisory locks of its shards in one database session, its **lock session**. In the same session,
+ * it holds one more advisory lock, on its machine id. Suppose that runner A dies, or freezes until its session has been
+ * idle for too long. PostgreSQL then ends the session, and frees all these locks. The next process that reads the list
+ * of runners finds the lock on A's machine id free, and deletes A's row.
+ *
+ * No runner ends the session of another, and the application's connections are not changed.
  */
 import { warnOnceOfEffectChange } from "@effect-gossip/core/internal"
 import { PersistenceError } from "effect/cluster/ClusterError"
@@ -43,9 +46,9 @@ const markRow = (machineId: MachineId) =>
   `UPDATE cluster_runners SET runner = (runner::jsonb || ${marker})::text WHERE machine_id = ${machineId}`
 
 /**
- * Deletes the rows of runners whose lock is free, but only if the condition `noFormerOwner` holds. A failover frees the
- * locks of all runners. The SQL condition is then false for a while, which gives the runners time to take their locks
- * again.
+ * Returns a statement that deletes the rows of runners whose lock is free. It deletes nothing while the SQL condition
+ * `noFormerOwner` is false, which is the case for a while after a failover. A failover also frees the locks of live
+ * runners, and these runners need time to take their locks again.
  */
 const deleteEnded = (noFormerOwner: string) => `DELETE FROM cluster_runners
   WHERE CASE WHEN runner::jsonb @> ${marker} AND ${noFormerOwner} THEN pg_try_advisory_xact_lock(${namespace}, machine_id) END`
@@ -98,8 +101,9 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       // another connection of the pool. The lock session would then stay idle, and its end would go unnoticed, so it
       // would not be replaced.
       const held = yield* session.storage.refresh(address, [noShard, ...shards])
-      // Each check must commit a write, so that a former primary cannot confirm locks. Usually the heartbeat is that
-      // write. An unregistered runner has no row for its heartbeat, so it records the owner of a lock instead.
+      // Each check must commit a write. After a failover, the former primary can still answer a read, and would thereby
+      // confirm locks that are lost. Usually, the heartbeat in the runner's row is that write. An unregistered runner
+      // has no row, so it records itself again as the owner of one of its locks.
       if (hasUnregistered && held.length > 0) yield* session.execute(owners.record(session, [keyOf(held[0]!)]))
       // Verify the session only from time to time, because Effect runs a check for each reply that it stores.
       if (now() - verifiedAt >= times.checkInterval / 2) {
@@ -114,8 +118,9 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     if (![...sessions.open].some((session) => session.hasFailed() && session.shards.size > 0)) {
       return yield* check(address, shards)
     }
-    // A failed session still has shards. Report their loss without waiting for a new session. The failed session keeps
-    // its connection until these shards are released, and a new session may need that very connection.
+    // A failed session still has shards. Report their loss immediately, and open the new session in the background.
+    // Waiting for it could block: the failed session keeps its connection until these shards are released, and the new
+    // session may need that very connection.
     yield* Effect.forkIn(Effect.ignore(check(address, [])), scope)
     return []
   })
@@ -155,8 +160,9 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       yield* session.storage.releaseAll(address)
       claims.delete(session)
       yield* claim(session)
-      // Delete the rows that record this runner as an owner of locks last. After a failover, these rows can keep other
-      // processes from removing this runner from the list while it has no lock on its machine id.
+      // Only now delete the rows that record this runner as an owner of locks. Between the two steps above, the runner
+      // has no lock on its machine id, and so looks dead. After a failover, these rows can keep other processes from
+      // removing the runner from the list in that moment.
       yield* session.execute(owners.deleteOwn)
     }))
   })
@@ -168,9 +174,10 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       SELECT ${SharedSessions.server}, ${SharedSessions.backend}`
     ).valuesUnprepared)[0]!
     owners.notePrimary(String(server))
-    // The query above has used another connection of the pool. If it has still run in the lock session, a pooler shares
-    // sessions. `session.verify` can miss this, because it only notices a change of the session, and an idle pooler
-    // gives all connections the same session.
+    // The query above has used another connection of the pool. If it has nevertheless run in the lock session, a
+    // connection pooler shares sessions between its clients. `session.verify` can miss such a pooler, because it only
+    // notices that the session of a connection changes. An idle pooler gives all connections the same session each
+    // time.
     if (backend === session.backend) yield* session.failAsShared
   })
 

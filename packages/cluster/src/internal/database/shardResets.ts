@@ -1,10 +1,10 @@
 /**
  * Makes each `resetShards` of a `MessageStorage` complete, however slow the database is.
  *
- * A reset marks the messages of a shard as unread. The new owner of a shard needs it to get the messages that the
- * former owner had read but not finished. Effect Cluster tries the reset only once, with a timeout. After a failure,
- * these messages would wait for 10 minutes. So this layer runs the reset in the background, and repeats it until it
- * succeeds.
+ * Suppose that a runner reads a stored message, and dies before it has handled it. The storage has marked the message
+ * as read, and hides it for 10 minutes. So the next owner of the shard **resets** the shard, which marks its unfinished
+ * messages as unread. But Effect Cluster tries the reset only once, with a timeout. This layer runs the reset in the
+ * background, and repeats it until it succeeds.
  */
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import type { ShardId } from "effect/cluster/ShardId"

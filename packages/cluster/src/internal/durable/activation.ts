@@ -14,6 +14,10 @@
  *
  * A change takes effect in memory immediately, so the next handler does not wait for the store. Instead, the result of
  * a call is held back until all earlier changes are stored. This wait is called the **gate**.
+ *
+ * For example, one call raises a counter to 5, and a second call reads the 5 while the write is in flight. Both replies
+ * wait for that write. If the store refuses it, because another runner has claimed the row, no caller sees the 5. Both
+ * calls are then sent again.
  */
 import type { ActionObserver } from "@effect-gossip/core/internal/testing"
 import * as Cause from "effect/Cause"
@@ -223,8 +227,9 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   /**
-   * Starts the search for a receipt. The query is submitted immediately, so that the calls that wait for their turn can
-   * share one batch. If the entity later commits a receipt with this id, that receipt replaces the store's answer.
+   * Starts the search for a receipt. The query is submitted before the call has its turn, so that the queries of all
+   * waiting calls can share one batch. The store's answer can therefore be outdated by the time of the turn. So if the
+   * entity commits a receipt with this id meanwhile, that receipt replaces the answer.
    */
   const findReceipt = (id: string): Lookup => {
     const waiting = groups.flatMap(({ receipts }) => receipts).findLast((receipt) => receipt.id === id)

@@ -2,17 +2,18 @@
  * Combines the store operations of many entities into batches (group commit). A **job** is one operation for one
  * entity. An **attempt** sends the jobs that are waiting to the store, as one batch.
  *
- * If one row is locked in the database, its whole batch is blocked. So the jobs of a failed attempt move to a separate
- * queue, where they do not delay new jobs. There are three queues, called **lanes**. Each lane has at most one attempt
- * in flight:
+ * If one row is locked in the database, its whole batch is blocked. To find that row without delaying the other
+ * entities, the jobs pass through up to three queues, called **lanes**. Each lane has at most one attempt in flight.
+ * For example, 100 entities write, and the row of `Room/lobby` is locked:
  *
- * - `main` gets the new jobs.
- * - `retries` gets the jobs of failed attempts. Its timeout is short, so that it finds the locked rows quickly.
- * - `blocked` gets the jobs that have failed in `retries` in a batch of their own. Its timeout is long, so that these
- *   jobs succeed if the store is only slow.
+ * 1. The lane `main` gets the new jobs. Its batch of 100 times out. These jobs move to `retries`, so that `main` is
+ *    free for newer jobs.
+ * 2. The lane `retries` sends them in small batches, with a short timeout. 99 jobs succeed. The job of `Room/lobby`
+ *    fails even in a batch of its own, and moves to `blocked`.
+ * 3. The lane `blocked` keeps trying that job. Its timeout is long, so that a job succeeds if the store is only slow.
  *
- * After a failure, `retries` and `blocked` start again with batches of one job. Each success doubles the size of their
- * batches, unless the lane has met a locked row and has not been empty since.
+ * After a failure, `retries` and `blocked` start again with batches of one job. If the whole store was down, each
+ * success doubles the size of their batches. After a locked row, the batches of a lane stay small until it is empty.
  */
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -174,8 +175,8 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     if (batch.length === 0) return
     const startedAt = monotonicNow(clock)
     const wasWorking = isWorking()
-    // Limit the attempt by the latest deadline of all jobs, and not by the earliest. Under load, some job is always
-    // near its deadline. If the earliest deadline ended the attempt, no attempt would succeed after an outage.
+    // End the attempt at the latest when all jobs have passed their deadlines. The earliest deadline would be a bad
+    // limit: under load, some job is always near its deadline, so after an outage each attempt would be cut short.
     const limit = Math.min(timeoutOf(lane), Math.max(lastDeadline - startedAt, checkInterval))
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {

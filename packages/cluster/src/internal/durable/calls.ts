@@ -1,10 +1,11 @@
 /**
- * Runs the calls of a durable entity. Each call is atomic, and changes the state at most once.
+ * Runs the calls of a durable entity. Each call is atomic, and changes the state at most once. It takes these steps:
  *
- * - A handler runs in a **turn**, during which no other handler can change the entity. Its changes go to a draft, which
- *   is committed only if the handler succeeds.
- * - A repeated call gets its stored reply. It is recognized by its call id, or by its idempotency key.
- * - The result then waits until the store has all changes so far. This wait is called the **gate**.
+ * 1. The call waits for its **turn**, during which no other handler can change the entity.
+ * 2. If the entity has stored a reply under the call's id or idempotency key, that reply is the result. For example, a
+ *    deposit was committed, its reply got lost, and the client has sent the call again (a **repeat**).
+ * 3. Otherwise, the handler runs. Its changes go to a draft, which is committed only if the handler succeeds.
+ * 4. The turn ends, and the result waits until the store has all changes so far. This wait is called the **gate**.
  */
 import * as Cause from "effect/Cause"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -182,7 +183,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
         yield* Effect.logError(`a call to ${entity} has died`, exit.cause)
       }
       if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit
-      // Do not record a call that has changed nothing, unless it is a repeat or has an idempotency key. In these two
+      // A call that has changed nothing needs a record only if it is a repeat or has an idempotency key. In these two
       // cases, another attempt of the same call can arrive later. Without a record, that attempt would run the handler
       // again, and could change the state although the caller already has this result.
       if (change === undefined && !isRepeat && key === undefined) return yield* exit

@@ -1,11 +1,19 @@
 /**
  * Finds the timers that may have crashed a process, and isolates them from other timers.
  *
- * A timer whose handler kills its process would crash each new owner of its entity. So the runners count the attempts
- * of a timer that never finish. For this, a runner stores a **mark** (the flag `isStarted`) before the attempt starts.
- * If the next owner of the entity finds the mark, the attempt has not finished. The mark costs an additional commit, so
- * only **suspects** get one: timers that a former owner may have started. A timer is no suspect in its first attempt,
- * so that attempt has no mark, and its crash is not counted.
+ * Suppose that the handler of a timer kills its process. The timer stays due, so it would crash each new owner of its
+ * entity. The runners detect this as follows:
+ *
+ * 1. Runner A runs the timer as usual, and dies. Nothing records this first crash.
+ * 2. Runner B gets the shard, and sees that the timer was already due before that moment. A may have started it, so the
+ *    timer is a **suspect**. B stores a **mark** (the flag `isStarted`) in the timer, runs it, and dies too.
+ * 3. Runner C finds the mark, and so knows that an attempt has not finished. C raises the timer's counter `crashes` to
+ *    1, and runs the timer after a pause, again with a mark.
+ *
+ * A mark costs an additional commit. That is why only suspects, and timers with `crashes` above 0, get one.
+ *
+ * A crash also raises the counters of the healthy timers that were running with a mark. `isolate` separates them from
+ * the faulty timer.
  */
 import type { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -14,7 +22,7 @@ import * as Semaphore from "effect/Semaphore"
 import { monotonicNow } from "./monotonicNow.ts"
 import type { StoredTimer } from "./row.ts"
 
-/** Number of timers of one type that can run at once after their first unfinished attempt. */
+/** Number of timers with `crashes` = 1 that can run at once, for each entity type. */
 const groupSize = 16
 
 /**
@@ -27,11 +35,13 @@ export const make = (clock: Clock, hasShards: boolean) => {
   let acquiredAt = new Map<string, number>()
   let interruptedAt = monotonicNow(clock)
   /**
-   * The semaphores of each entity type. `group` limits the timers with one crash. A timer with more crashes needs the
-   * semaphore `alone` below, which all types share. It first takes the semaphore `queue` of its type. So each type has
-   * at most one such timer in line, and one type cannot starve the others.
+   * The semaphores that `isolate` uses for each entity type:
+   *
+   * - `group` limits the running timers with `crashes` = 1.
+   * - `queue` lets only one timer of the type compete for `alone`, so that one type cannot starve the others.
    */
   const types = new Map<string, { readonly group: Semaphore.Semaphore; readonly queue: Semaphore.Semaphore }>()
+  /** Lets the timers with `crashes` of 2 or more run one at a time. All entity types share it. */
   const alone = Semaphore.makeUnsafe(1)
 
   return {
@@ -42,34 +52,42 @@ export const make = (clock: Clock, hasShards: boolean) => {
     },
 
     /**
-     * Records that an attempt has ended without a stored result, so that the timers that are due by now become
-     * suspects. This happens when a shard leaves this runner. The shard can return before the next call of `onShards`,
-     * which would then not notice the move.
+     * Records that an attempt was interrupted before its result was stored, as when its shard leaves this runner. From
+     * now on, `suspectsOf` selects all timers that were due before this moment.
+     *
+     * `onShards` alone is not enough, because it misses a shard that leaves and returns between two of its calls.
      */
     onInterrupt: (): void => {
       interruptedAt = monotonicNow(clock)
     },
 
     /**
-     * Selects from the timers of a newly claimed row those that were due before this runner got their shard, or before
-     * the last call of `onInterrupt`.
+     * Returns the suspects among the timers of an entity that has just been loaded. These are the timers that were due
+     * before this runner got their shard, or before the last call of `onInterrupt`.
      */
     suspectsOf: (shard: string, timers: ReadonlyArray<StoredTimer>): ReadonlyArray<StoredTimer> => {
       const now = clock.currentTimeMillisUnsafe()
       const ownedFor = monotonicNow(clock) -
         Math.max(interruptedAt, hasShards ? acquiredAt.get(shard) ?? Infinity : -Infinity)
-      // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future,
-      // another runner's clock has set it, so the timer is a suspect too.
+      // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future, a
+      // former owner with a clock that is ahead has created the timer. That owner may also have started it, so the
+      // timer is a suspect too.
       return timers.filter(({ at, isOutbox }) => at < now - Math.max(ownedFor, 0) || (isOutbox && at > now))
     },
 
     /**
-     * Runs an attempt of a timer that has had `crashes` unfinished attempts in a row. With `crashes` = 1, up to
-     * `groupSize` timers of the type run together. With 2 or more, only one timer with that many crashes runs at a
-     * time. For example, one of 100 timers with one crash each kills its process again. Only the up to 15 others in its
-     * group get a second crash. These then run one at a time, so the faulty timer does not interrupt them again.
+     * Runs an attempt of a timer, and limits how many other timers with crashes run beside it. `crashes` is the number
+     * of marked attempts in a row that the timer has not finished.
      *
-     * An attempt holds its permit for at most `limit` milliseconds, because it may hang.
+     * - 0: There is no limit.
+     * - 1: The timers of one type run in groups of up to `groupSize`.
+     * - 2 or more: All such timers of this process run one at a time.
+     *
+     * For example, 100 timers have `crashes` = 1, and one of them kills its process again. At most 15 healthy timers
+     * were running in its group, so only their counters rise to 2 with that of the faulty timer. These timers then run
+     * one at a time, so the faulty timer does not interrupt them again.
+     *
+     * An attempt may hang. So after `limit` milliseconds it gives up its permit, and continues without one.
      */
     isolate: <E>(type: string, crashes: number, limit: number, attempt: Effect.Effect<void, E>) => {
       if (crashes === 0) return attempt

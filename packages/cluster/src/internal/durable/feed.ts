@@ -95,9 +95,7 @@ const makeFeed = <S, T, E>(
   let failure: Cause.Cause<FollowError> | undefined
   /** A latch that opens when the `Watch` stream delivers its next page. */
   let changed = Latch.makeUnsafe()
-  /**
-   * A counter that rises with each page, and with each new follower of the state. Each rise makes `newest` outdated.
-   */
+  /** Rises whenever the state must be loaded again: with each page, and with each new follower of the state. */
   let round = 0
   /**
    * The last state that was loaded. Its field `round` is the value of that counter at the start of the load. The state

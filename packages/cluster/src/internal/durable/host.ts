@@ -99,9 +99,9 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   const shard = { id: shardId.toString(), isHeld: () => holds(shardId) }
   const stored = storedShard(yield* CurrentNode, shardId)
   const activation = yield* Activation.make(host, key, stored, () => timers?.schedule())
-  // Give up if this runner has lost the shard's lock, so that the call is repeated. The claim above may have taken the
-  // row from the runner that now has the shard. If this runner went on to write, that runner would not see the writes,
-  // and would serve an outdated state.
+  // Give up if this runner has lost the shard's lock, so that the call is repeated. Another runner may have the shard
+  // by now, and the claim above may have taken the row from it. That runner notices the loss only at its next write. If
+  // this runner went on to write, that runner would meanwhile answer reads with an outdated state.
   if (!shard.isHeld()) return yield* Activation.repeat
 
   const editors: States.Editors<S> = new Map()

@@ -5,7 +5,8 @@
  * This would lose an update if an operation writes a value from an earlier read. For example, the timer reads `old = 1`
  * and waits, a call sets the state to 5, and the timer then runs `update(() => old + 1)`. To detect this, the journal
  * applies each operation both to the current state (5) and to the state that the timer has read (1). Here both results
- * are 2, so the call's change would be lost.
+ * are 2, which shows that the operation ignores the call's change. With `update((n) => n + 1)`, the results would be 6
+ * and 2, and nothing would be lost.
  */
 import * as Result from "effect/Result"
 import { Draft } from "./draft.ts"

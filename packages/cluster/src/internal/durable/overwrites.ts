@@ -44,9 +44,11 @@ const byKey = (list: List) => {
 }
 
 /**
- * Checks lists whose elements have keys. The operation may drop some of the elements that other handlers have added, as
- * it does if it limits the length of the list. It counts as an overwrite if the operation drops all added elements, and
- * its result has no key that `intended` lacks. For example, the timer has read `[a]`, finds `[a, b]`, and writes `[a]`.
+ * Checks lists whose elements have keys. For example, the timer has read `[a]`, finds `[a, b]`, and writes `[a]`. This
+ * is an overwrite, because the result shows no trace of the added element `b`.
+ *
+ * There are two kinds of trace: one of the added elements remains, or the result has a key that `intended` lacks. So an
+ * operation that limits the length of a list may drop some of the added elements.
  */
 const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
   const [read, intended, found, written] = maps
@@ -73,8 +75,11 @@ const stepsOf = (before: List, after: List) =>
   match(before, after).map((index, place) => [before[index ?? -1], after[place]] as const)
 
 /**
- * Checks lists whose elements have no keys. If the operation changes the same number of elements in `read` and in
- * `found`, these changes are paired in order. Otherwise, `match` pairs the elements of the two results.
+ * Checks lists whose elements have no keys. To check a single element, this function needs its four versions. So it
+ * pairs what the operation does to an element of `read` with what it does to an element of `found`.
+ *
+ * If the operation changes the same number of elements in both lists, these changes are paired in order. Otherwise,
+ * `match` pairs the elements of the two results.
  */
 const overwritesByPlace = ([read, intended, found, written]: Versions<List>): boolean => {
   const [planned, done] = [stepsOf(read, intended), stepsOf(found, written)]

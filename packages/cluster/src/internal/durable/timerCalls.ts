@@ -1,9 +1,13 @@
 /**
  * Gives idempotency keys to the calls that one attempt of a timer makes to entities.
  *
- * Each attempt gives its calls the same keys, so it gets the same answers and takes the same branches. An answer is a
- * reply, or an error of the handler (a **refusal**). For example, a timer asks for a payment, is refused, refunds the
- * buyer, and then fails. If the payment could succeed in the next attempt, the timer would have both paid and refunded.
+ * A call is **answered** if it ends with a reply, or with an error of the called handler (a **refusal**). When a timer
+ * runs again, its calls should get the same answers, so that it takes the same branches. For example, a timer asks for
+ * a payment, is refused, refunds the buyer, and then fails. If the payment could succeed in the next attempt, the timer
+ * would have both paid and refunded.
+ *
+ * So a call keeps its key from one attempt to the next, unless the timer has failed with the refusal of that very call.
+ * Such a call gets a new key, because the stored refusal would otherwise fail each further attempt.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"

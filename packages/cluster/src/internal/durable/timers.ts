@@ -1,12 +1,18 @@
 /**
  * Runs the due timers of one durable entity.
  *
- * A handler needs the entity's **turn** (exclusive access) to use the state. A timer takes the turn when it uses the
- * state, and gives it up as soon as its fiber waits, so that a slow timer does not block the entity. `journal.ts` keeps
- * the timer's changes until they are committed together at the end.
+ * A handler needs the entity's **turn** (exclusive access) to use the state. A timer holds the turn only while it uses
+ * the state without waiting, so that a slow timer does not block the entity. For example:
  *
- * A timer that may have crashed a process stores a **mark** (the flag `isStarted`) before it runs. If the next owner of
- * the entity finds the mark, the attempt counts as a crash (see `crashes.ts`).
+ * 1. The timer reads the state. For this, it takes the turn.
+ * 2. It waits for a mail service, and so gives up the turn. Calls can change the state meanwhile.
+ * 3. It takes the turn again, updates the state, and ends. Its changes are now committed together. Until then, a
+ *    `Journal` has kept them.
+ *
+ * If the commit would undo a change from step 2, the attempt fails with `StaleRead` instead, and the timer runs again.
+ *
+ * Before a timer that may have crashed a process runs, the runner stores a **mark** (the flag `isStarted`) in it. If
+ * the next owner of the entity finds the mark, the attempt has not finished, and counts as a crash (see `crashes.ts`).
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -31,8 +37,8 @@ import type { Wakeups } from "./wakeups.ts"
 const maxRunning = 64
 
 /**
- * An interrupted attempt waits at most this long until the store has removed its mark. This wait also delays the move
- * of the shard.
+ * When an attempt with a mark is interrupted, the runner waits at most this long for the store to remove the mark. The
+ * wait is short, because it delays the move of the shard.
  */
 const withdrawalTimeout = "2 seconds"
 
@@ -121,7 +127,9 @@ export const make = <S, T, E>(
 ) => {
   const { host: { clock, definition, monitor }, key, turns } = activation
   const running = new Set<Row.StoredTimer>()
-  /** The copies with `isStarted` that have replaced running timers in the row. */
+  /**
+   * The marked copies of running timers. Storing a mark replaces a timer in the row with a copy that has `isStarted`.
+   */
   const marks = new Set<Row.StoredTimer>()
   const suspects = new WeakSet(wakeups.crashes?.suspectsOf(shard.id, activation.stored().timers))
   const gate = Effect.suspend(activation.gate)
@@ -135,9 +143,9 @@ export const make = <S, T, E>(
   const attempt = makeAttempt(activation, editors, wakeups, onTimer, isSet)
 
   /**
-   * Returns how many milliseconds this runner's clock is ahead of the store's clock, or 0. The pause after a failure is
-   * measured on whichever of the two clocks is behind. Otherwise, a clock that is an hour ahead and is then corrected
-   * would extend the pause by an hour.
+   * Returns how many milliseconds this runner's clock is ahead of the store's clock, or 0 if it is not ahead. The time
+   * of the next attempt after a failure is stored without this lead. Suppose that the runner's clock is an hour ahead,
+   * and is corrected during the pause. A time from that clock would then make the timer wait for an additional hour.
    */
   const clockSkew = () => Math.max(0, Math.floor(clock.currentTimeMillisUnsafe() - activation.latestNow()))
   const dueAt = (timer: Row.StoredTimer) => Row.dueAt(timer) + (timer.failures > 0 ? clockSkew() : 0)

@@ -27,9 +27,9 @@ const pollInterval = 5000
  */
 const shardCheckInterval = 500
 /**
- * The time between two sweeps. A sweep cleans expired records in the store. It also looks for overdue timers in all
- * shards. If a deploy has changed the shard group of an entity, its row still names the old shard, and the regular poll
- * can miss it.
+ * The time between two sweeps. A sweep cleans expired records in the store, and looks for overdue timers in all shards.
+ * The regular poll skips the shards of other runners, and so can miss an entity whose shard group a deploy has changed,
+ * because its row still names the old shard.
  */
 const sweepInterval = 60_000
 const queryTimeout = 10_000
@@ -81,9 +81,9 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const awaitTurn = Semaphore.makeUnsafe(maxPerTurn).withPermit(Effect.yieldNow)
   const types = new Map<string, Type>()
   const now = () => clock.currentTimeMillisUnsafe()
-  // Under a test client, no polling loops run, because a test can advance its clock by years, which would cause
-  // millions of polls. The schedule holds all timers instead. This works because the process of the test is the only
-  // writer.
+  // Effect's test client and `EntityTest` get no polling loops, because a test can advance its clock by years, which
+  // would cause millions of polls. The schedule holds all timers instead. It misses none, because the process of the
+  // test is the only writer.
   const usesTestClient = isTestClient(sharding)
   const horizon = usesTestClient ? Number.MAX_SAFE_INTEGER : 2 * pollInterval
   const capacity = usesTestClient ? Infinity : maxScheduled

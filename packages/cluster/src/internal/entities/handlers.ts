@@ -35,9 +35,9 @@ interface Options {
 }
 
 /**
- * The defect that is recorded if Effect Cluster delivers a call again although the call's handler has never started.
- * This means that the entity has restarted after a defect that this module cannot see, such as a defect of a
- * middleware.
+ * Stands in for a defect that this module cannot see, such as that of a middleware. The module infers such a defect if
+ * Effect Cluster delivers a call again although the call's handler has never started, because the entity must have
+ * restarted in between.
  */
 const notStarted = Cause.die(
   new Error("the entity keeps restarting before it starts this call. The log of its runner has the defect")

@@ -1,9 +1,10 @@
 /**
  * Makes `Entity.keepAlive` and `EntityResource` work without a message storage.
  *
- * Effect keeps an entity alive by sending it a persisted message, which is a defect without a storage. This module
- * sends the message in memory instead. The entity then does not stop while it is idle. But after its shard has moved,
- * it starts again only when it gets a call.
+ * Effect keeps an entity alive by sending it a persisted message. If the application has no message storage, sending
+ * that message fails. This module then sends the message in memory instead, which also keeps an idle entity from
+ * stopping. There is one difference: the message is lost when the entity's shard moves, so the entity starts on the new
+ * runner only when it gets a call.
  */
 import { Persisted } from "effect/cluster/ClusterSchema"
 import { KeepAliveRpc } from "effect/cluster/Entity"

@@ -60,8 +60,8 @@ export class Call {
   }
 
   /**
-   * Passes on a reply of the entity. If the call was interrupted, the reply gets a special fiber id that makes the
-   * caller repeat the call. This happens in these cases:
+   * Passes on a reply of the entity. In three cases, a reply that reports an interruption gets a special fiber id,
+   * which makes the caller repeat the call:
    *
    * - The runner has lost the shard's lock.
    * - The entity is retiring (its shard moves or its runner stops), and the call is a stream or the entity is durable.

@@ -21,9 +21,10 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
   const isOver = Latch.makeUnsafe()
   yield* Effect.forkScoped(Effect.andThen(awaitRetirement, Effect.delay(isOver.open, gracePeriod)))
 
-  // Interrupt the fiber that serves the request. Ending the stream is not enough, because this fiber also waits for
-  // slow consumers. `repeatMark` makes the caller start the stream again. Effect's annotation `Abandon` keeps a
-  // persisted stream in the storage for the next owner.
+  // When the grace period is over, interrupt the fiber that serves the request. Ending the stream is not enough,
+  // because this fiber also waits for slow consumers. The interruption carries two signals:
+  // - The fiber id `repeatMark` makes the caller start the stream again.
+  // - Effect's annotation `Abandon` keeps a persisted stream in the storage for the next owner.
   const watch = Effect.withFiber((server) => {
     const interrupt = Effect.sync(() => server.interruptUnsafe(repeatMark, Abandon.annotation))
     return Effect.forkChild(isOver.whenOpen(interrupt), { startImmediately: true })
@@ -33,8 +34,9 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
   const ended = isOver.whenOpen(leaveToNextOwner)
   const shieldStep = <A, E>(step: Effect.Effect<A, E>) => Effect.uninterruptible(Effect.raceFirst(step, ended))
   /**
-   * Protects a stream whose handler uses `Rpc.uninterruptible`, in place of that wrapper. A caller still cannot
-   * interrupt the work on an element, but the end of the grace period can.
+   * Replaces the wrapper `Rpc.uninterruptible` of a stream's handler. As with that wrapper, a caller cannot interrupt
+   * the work on an element. But the end of the grace period can, so that the stream does not block the move of its
+   * shard.
    */
   const shield = (call: Call): Call =>
     Effect.isEffect(call) ? shieldStep(call) : Stream.transformPull(call, (pull) => Effect.succeed(shieldStep(pull)))

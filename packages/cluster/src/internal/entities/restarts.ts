@@ -1,8 +1,9 @@
 /**
- * Makes sure that each call ends, even if its entity keeps having defects.
+ * Makes sure that each call ends, even if its entity keeps having defects (unexpected exceptions).
  *
- * After a defect, Effect Cluster pauses, builds new handlers and repeats the open calls, without a limit. This module
- * fails a call whose defects go on for `retryTime`.
+ * After a defect in a handler, Effect Cluster **restarts** the entity: it pauses, builds new handlers, and gives them
+ * the open calls again. It does so without a limit, so a call whose handler always throws would never end. This module
+ * fails such a call once its defects have gone on for `retryTime`.
  *
  * An entity can also **retire** during the pause: it must stop, for example because its shard moves. Effect Cluster
  * would keep the shard until the end of the pause, and then drop the calls without a reply. This module ends the pause
@@ -33,8 +34,9 @@ const retryTime = 30_000
 const defaultPolicy = Schedule.min([Schedule.exponential(500, 1.5), Schedule.spaced("10 seconds")])
 
 /**
- * How long a closing layer waits for the running restarts (see `finish` below). It is needed because a restart waits
- * for the former handlers, and an uninterruptible stream among them ends only after the layer has closed.
+ * The longest time for which a closing layer waits for the running restarts (see `finish` below). Without a limit, the
+ * wait could be a deadlock: a restart waits for the former handlers, and an uninterruptible stream among them ends only
+ * after the layer has closed.
  */
 const finishTimeout = "1 second"
 
@@ -74,9 +76,9 @@ export const make = Effect.fnUntraced(function*(
     })
 
   /**
-   * Waits until the entity retires. During a restart, the wait also ends when the layer starts to close. The two would
-   * otherwise wait for each other, because a closing layer waits for all restarts (in `finish`) before its entities
-   * retire.
+   * Waits until the entity retires. During a restart, the wait also ends when the layer starts to close. The restart
+   * and the layer would otherwise wait for each other, because a closing layer waits for all restarts (in `finish`)
+   * before its entities retire.
    */
   const awaitMove = ({ awaitRetirement, hasStarted }: Activation) =>
     hasStarted ? Effect.raceFirst(awaitRetirement, isClosing.await) : awaitRetirement

@@ -3,7 +3,13 @@
  * reaches the lease store but not the other runners must host no shards, because the calls of those runners would not
  * reach its entities.
  *
- * The process checks regularly whether it reaches most runners. This file measures time by counting these checks.
+ * For example, a partition separates runner C from the runners A and B, while all three still reach the store. At
+ * first, C cannot tell whether A and B have crashed, so it stays a runner. But the leases of crashed runners expire. If
+ * A and B still hold theirs after two lease durations, they are alive, and C is **cut off**. C then gives up its lease.
+ * A and B keep theirs, because they are the majority.
+ *
+ * The process calls `mayStay` or `mayEnter` regularly. Each call is one **check**, and this file measures time by
+ * counting the checks.
  */
 
 /** The other processes that hold a lease on a machine id, split by whether this process can reach them. */
@@ -48,11 +54,12 @@ export class Admission {
   }
 
   /**
-   * Returns whether this process may take a lease.
+   * Returns whether this process may take a lease. It may if it reaches most runners. A process that is not cut off may
+   * also take one if `formerRunners` is higher than the number of missing runners.
    *
-   * If a process is cut off and finds no runner at all, it first waits for one lease duration. An outage of the store
-   * ends all leases. Without the wait, this process could then become the first runner. The former runners cannot reach
-   * it, so they would not be admitted again.
+   * If a process is cut off and nobody holds a lease, it first waits for one lease duration, so that the other runners
+   * can take their leases first. This matters after an outage of the store, which ends all leases. Without the wait,
+   * this process could become the first runner. The others cannot reach it, so they would not be admitted again.
    *
    * @param formerRunners the number of reachable processes that are or were runners
    */

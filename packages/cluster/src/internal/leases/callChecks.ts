@@ -44,8 +44,8 @@ export const make = Effect.fnUntraced(function*(self: string) {
     else failed.add(name)
   })
 
-  // Normally, check only the runner that follows this one in the order of names. Check all runners only after a
-  // failure. An idle runner then needs connections only to its two neighbours in this order.
+  // While no check has failed, check only the runner that follows this one in the order of names. An idle runner then
+  // needs connections only to its two neighbours in this order. After a failure, check all runners.
   const round = Effect.suspend(() => {
     const sorted = runners.toSorted()
     const neighbour = [...sorted.filter((name) => name > self), ...sorted].slice(0, 1)

@@ -51,8 +51,8 @@ const make = Effect.gen(function*() {
     const runners = (yield* others.list).map((runner) => [runner, isHealthy(runner.address)] as const)
     // Omit this runner if its machine id has changed. Effect Cluster then registers it again, and learns the new id.
     if (registered?.machineId !== own.machineId()) return runners
-    // Without its lease, this runner reports itself as unhealthy, so that it gets no shards. The exception is a runner
-    // that knows no other runner, because Effect Cluster logs ten warnings a second if no runner is healthy.
+    // If this runner has no lease but knows other runners, it reports itself as unhealthy, so that it gets no shards.
+    // If it knows none, it does not, because Effect Cluster logs ten warnings a second while no runner is healthy.
     const wantsShards = own.isHeld.isOpen() || runners.length === 0
     return [...runners, [registered.runner, wantsShards && isHealthy(registered.runner.address)] as const]
   })

@@ -19,9 +19,9 @@ export const make = Effect.gen(function*() {
   /** The members that hold a lease on a machine id. It is `undefined` while the store does not answer. */
   let holders: ReadonlySet<string> | undefined
 
-  // If a read fails, keep the old list and retry for one lease duration, so that a short outage moves no shard. After
-  // that time, this node's own leases have expired, so it has no shards. It then needs the list only to route its
-  // calls, and lists the live members from gossip instead.
+  // If a read fails, keep the old list and retry for one lease duration, so that a short outage moves no shard. If the
+  // store still does not answer, `list` falls back to the live members from gossip. That is safe, because this node's
+  // own leases have expired by then. It hosts no shards, and needs the list only to route its calls.
   const read = lease.holders(machinePrefix)
   const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(readTimeout)), lease.duration)
   const update = Effect.match(Effect.catch(read, () => readAgain), {

@@ -1,12 +1,14 @@
 /**
- * Shard locks as leases.
+ * Implements the shard locks of Effect Cluster with leases. Effect Cluster calls `acquire` for the shards that it
+ * wants, and regularly calls `refresh` to check that it still has their locks.
  *
- * The runner extends the leases in the background. This module answers Effect Cluster's frequent lock checks locally,
- * by comparing expiry times with the clock. A check therefore does not fail because of a lost message, and a shard
- * stays for nearly the whole duration of its lease.
+ * `refresh` sends no request. The runner extends the leases in the background, so `refresh` only compares their expiry
+ * times with the clock. If an extension gets lost, the runner therefore keeps its shards until shortly before the
+ * leases expire, and a later extension can still save them.
  *
- * A slow store can grant a lease after Effect Cluster's call to `acquire` has timed out. Such a **late grant** is
- * returned by the next call, or released if Effect Cluster no longer asks for the shard.
+ * Effect Cluster gives `acquire` a short timeout, such as 300 ms. If the store needs 1 s, it grants the lease after
+ * that call has ended. This is a **late grant**. The next call of `acquire` returns it. If Effect Cluster no longer
+ * asks for the shard, this module releases the lease.
  */
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import * as Clock from "effect/Clock"
@@ -54,10 +56,12 @@ export const make = Effect.fnUntraced(function*(interval: number) {
     Effect.map(leasesValidFor(millis), (names) => [...hosted].every((name) => names.has(name)))
 
   /**
-   * Waits until all leases last beyond the next check by Effect Cluster. The wait is needed because a slow store
-   * extends them only shortly before they expire. If a lease is about to expire, this effect dies. It uses a defect
-   * instead of an error, because Effect Cluster would retry after an error, and keep the entities running until the
-   * lease has expired.
+   * Waits until the leases of all hosted shards last beyond the next call of `refresh`. A lease with less time left is
+   * not given up immediately, because a slow store may still extend it. For example, with an `interval` of 300 ms, the
+   * wait begins if a lease has at most 350 ms left. If only 70 ms are left, the effect stops waiting, and dies.
+   *
+   * It dies instead of failing with an error, because Effect Cluster would retry after an error, and would keep the
+   * entities running until the lease has expired.
    */
   const awaitExtension = Effect.gen(function*() {
     while (!(yield* areAllValidFor(margin))) {
@@ -94,9 +98,10 @@ export const make = Effect.fnUntraced(function*(interval: number) {
       if (!hosted.has(name)) requested.add(name)
     }
     hasRequested.openUnsafe()
-    // Each call of `acquire` names all shards that Effect Cluster still wants, so late grants for other shards can be
-    // released. Release them here too. `releaseUnwanted` does nothing while a request is open, and with a slow store a
-    // request is nearly always open.
+    // Release the late grants for shards that are not in `names`, because each call of `acquire` names all shards that
+    // Effect Cluster still wants. A release happens only between two requests to the store, and this line runs at such
+    // a moment, just before the next request. The periodic cleanup below (`releaseUnwanted`) is not enough: with a slow
+    // store, it nearly always finds a request open, and then does nothing.
     if (!isRequesting()) yield* Effect.forkIn(releaseOthers(new Set(names)), scope, { startImmediately: true })
     if (hasLateGrant) return
     if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
@@ -132,8 +137,11 @@ export const make = Effect.fnUntraced(function*(interval: number) {
     }),
 
     /**
-     * Dies if a lease is about to end, so that Effect Cluster stops all entities immediately. If the result only left
-     * out the shard, its entities could run for 15 more seconds.
+     * Returns those of the given shards that this runner still hosts. If a lease is about to end, it dies instead, so
+     * that Effect Cluster stops all entities immediately.
+     *
+     * Omitting the shard of that lease from the result would not be safe. Effect Cluster would let the shard's entities
+     * finish their calls for up to `entityTerminationTimeout` (15 s by default), long after the lease has ended.
      */
     refresh: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
       if (shards.length === 0) return []

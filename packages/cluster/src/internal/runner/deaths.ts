@@ -54,9 +54,9 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
   const uptime = Effect.sync(() => {
     const now = monotonicNow(clock)
     if (now - checkedAt < 2 * interval) lastTimelyCheckAt = now
-    // Let the new uptime begin well inside the stall, and not at its start or its end. A caller computes this moment
-    // with an error of the network latency. Despite that error, the moment must lie after the sending of the stalled
-    // call, and before the sending of its repeat.
+    // Let the new uptime begin well inside the stall. The caller must find that this moment lies after it has sent the
+    // stalled call, and before it sends the repeat. But its calculation is off by the network latency, so a moment at
+    // the very start or end of the stall could fall on the wrong side.
     else if (now - lastTimelyCheckAt > longStall) upSince = now - longStall / 2
     checkedAt = now
     return now - upSince

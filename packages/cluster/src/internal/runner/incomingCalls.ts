@@ -2,9 +2,11 @@
  * Passes calls to the entities of this runner, and their replies back. It wraps two services of Effect Cluster:
  * `Runners` gets the calls of this process, and `Sharding` those of other processes.
  *
- * Both wrappers check that the runner still holds the lock of the shard, and record the call in `OpenCalls`. The check
- * is needed because Effect Cluster notices a lost lock only at its next refresh. A process that resumes after a freeze
- * would otherwise first run all waiting calls.
+ * Both wrappers check that the runner still holds the lock of the shard, because Effect Cluster notices a lost lock
+ * only at its next refresh. For example, a process freezes for a minute, and another runner takes over its shards.
+ * Without the check, the process would resume by running all waiting calls, for entities that now run elsewhere.
+ *
+ * Both wrappers also record each call in `OpenCalls`, so that the runner can answer it if Effect Cluster drops it.
  */
 import { makeWarn } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
@@ -132,9 +134,9 @@ export const layerSharding = Layer.effect(
     const receive = Effect.fnUntraced(function*(message: Message.IncomingRequest<Rpc.Any>) {
       const { callerScope, envelope } = message
       const { address } = envelope
-      // If the runner has the shard, check its lock. If the runner does not have the shard, it may be acquiring the
-      // lock, and Effect Cluster lets the call wait for that. So refuse such a call only during a shutdown, in which no
-      // entity takes new calls.
+      // If the runner has the shard, refuse the call if the lock is lost. If it does not have the shard, refuse the
+      // call only during a shutdown, in which no entity takes new calls. At other times, the runner may be acquiring
+      // the lock, and Effect Cluster lets the call wait for that.
       const isGone = sharding.hasShardId(address.shardId) ? !holds(address.shardId) : yield* sharding.isShutdown
       if (isGone || detectWrongShard(address) || !hosted.check(address.entityType)) return yield* refuse(address)
       const call = calls.add(envelope, (reply) => {

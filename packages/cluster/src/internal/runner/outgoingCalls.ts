@@ -1,8 +1,15 @@
 /**
- * Sends calls from a client to the runner of their entity. It wraps two services of Effect Cluster.
+ * Sends calls from a client to the runner of their entity. One call can need several **attempts**. For example, its
+ * runner dies, and the call is sent again to the next owner of the shard. All attempts carry the same call id, so that
+ * a durable entity can recognize a repeat.
  *
- * - `Sharding` makes the clients. They give each call its headers and its deadline. They also repeat a call if the
- *   runner has marked its reply to say that it could not finish the call: see `repeats.ts`.
+ * The call itself may be what has killed the runner. So the client counts the runners that die while they have the
+ * call. After two deaths, further attempts carry `fatalHeader`, and a durable entity refuses them.
+ *
+ * This file wraps two services of Effect Cluster:
+ *
+ * - `Sharding` makes the clients. They give each call its id and its deadline. They also repeat a call if the runner
+ *   replies that it could not finish the call (see `repeats.ts`).
  * - `Runners` sends each attempt. Effect Cluster also repeats calls by itself, so only this service sees all attempts.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -48,8 +55,8 @@ interface OpenCall {
   /** Asks the runner of the last attempt whether it has died since that attempt was sent. */
   askRunner?: Effect.Effect<Deaths.DeathCheck> | undefined
   /**
-   * One check for each runner that may have died while it had the call. The results are evaluated only when there are
-   * `maxDeaths` checks. A shorter list can therefore contain checks that are pending, or whose runner is alive.
+   * One check for each runner that may have died while it had the call. While the list is shorter than `maxDeaths`, a
+   * check can still be pending, or its runner can be alive. Once the list has that length, all deaths are confirmed.
    */
   deaths: ReadonlyArray<Deaths.DeathCheck>
 }
@@ -58,9 +65,11 @@ interface OpenCall {
 const maxDeaths = 2
 
 /**
- * Adds a check of the last attempt's runner to `call.deaths`. Run this effect when an attempt has lost its connection,
- * or its runner has lost the shard's lock. With `maxDeaths` checks, the next repeat could be refused. Only then does
- * this effect wait for the results, and keep the checks of the runners that have died.
+ * Asks the runner of the last attempt whether it has died, and adds this check to `call.deaths`. Run this effect when
+ * an attempt has lost its connection, or its runner has lost the shard's lock.
+ *
+ * The first check does not delay the next attempt. The second one (`maxDeaths`) could make the entity refuse the call.
+ * So the effect then waits for both answers, and keeps only the checks of runners that have really died.
  */
 const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefined) {
   if (call?.askRunner === undefined || call.deaths.length >= maxDeaths) return
@@ -191,9 +200,9 @@ export const layerSharding = Layer.effect(
           const isLocal = () =>
             isTestClient(sharding) || sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
           const lacksType = () => hosted?.has(entity.type) === false
-          // A call must wait while its shard is on this runner and its type is missing, because Effect Cluster would
-          // end it with a defect. If the shard moves here during the call, that defect still occurs, and the call is
-          // then repeated.
+          // If the entity's shard is on this runner, but the layer of its type is not built, the call must wait. Effect
+          // Cluster would otherwise end the call with a defect. The wait cannot help a call that has already started
+          // when the shard moves here. Such a call gets the defect, so `attempt` below repeats it.
           const mustWait = () => lacksType() && isLocal()
           const awaitType = Effect.whileLoop({
             while: mustWait,

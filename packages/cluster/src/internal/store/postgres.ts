@@ -2,8 +2,11 @@
  * The entity store on PostgreSQL. Each commit is a single, unnamed statement. So it works through every connection
  * pooler, and no transaction stays open that would keep row locks while a runner is frozen.
  *
- * A result must not be lost in a failover to a synchronous standby. Two things endanger this. A commit whose wait for
- * the standby is cancelled becomes visible before the standby has it. And a former primary answers with old data.
+ * The store must return only data that survives a failover to a synchronous standby. A plain query does not guarantee
+ * that, for two reasons:
+ *
+ * - If the wait of a commit for the standby is cancelled, the commit becomes visible before the standby has it.
+ * - After a failover, the former primary can still answer, with old data.
  *
  * The remedy for both is a write, because a commit that writes something waits until the standby has all earlier
  * commits. So each operation whose result is used includes a write. Claims and repeated writes change their rows again,

@@ -71,8 +71,9 @@ const maxAgeDifference = 500
  * spreading them. A digest contains the count and a hash of the remaining rumors. If their digests differ, the two
  * nodes compare ranges.
  *
- * A new node never delivers the rumors from before its start, and their transfer would delay its live messages. So its
- * digests state the maximum age of the rumors that it wants, and the peer sends no older ones.
+ * A new node does not want the rumors from before its start: it would never deliver them, and their transfer would
+ * delay current messages. So its digests state a maximum age, and the peer sends no older rumors. For example, a node
+ * that started 10 s ago states about 10.6 s, which includes a margin.
  */
 export class AntiEntropy {
   readonly #environment: Environment
@@ -245,9 +246,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Asks a peer for the rumors that this new node lacks in some ranges. The node wants only rumors up to `maxAge`, but
-   * an id does not show the age, so it cannot request them by id. Instead it lists the rumors that it has in these
-   * ranges. The peer sends its other rumors, unless they are too old.
+   * Asks a peer for the rumors that this new node lacks in some ranges. The node sends a digest of the rumors that it
+   * has in these ranges, with its `maxAge`. The peer then sends its other rumors, unless they are too old. A request by
+   * id would fetch the old rumors too, because an id does not show the age.
    */
   #askByAge(peer: Address, settled: ItemIndex<number>, paths: ReadonlyArray<Path>): void {
     if (paths.length === 0) return
@@ -269,9 +270,9 @@ export class AntiEntropy {
    * Returns whether to send a rumor that is missing from the digest of a peer. The rumor must not be older than the
    * peer's `maxAge`.
    *
-   * The rumor's age must also lie between `settling` and the retention, with a margin at both ends, because nodes
-   * disagree slightly about ages. For example, a rumor that is just old enough for a digest here may still be too young
-   * on the peer. The peer then has the rumor, although its digest leaves the rumor out.
+   * Its age must also not be close to `settling` or to the retention, which are the limits of what a digest covers.
+   * Nodes disagree slightly about ages, so a rumor that is just old enough for a digest here may still be too young on
+   * the peer. The peer then has the rumor, although its digest leaves the rumor out.
    */
   #isWanted(id: number, maxAge: number): boolean {
     const { clock, options: { antiEntropy: { settling }, retention }, store } = this.#environment

@@ -11,9 +11,11 @@
  *                            <-   HandoffResponse, lacking nothing
  * ```
  *
- * A node hands off its own rumors, those that it has got in a handoff, and those of a publisher that has died. New
- * nodes do not fetch rumors from before their start, so without the handoff a rolling restart would remove the last
- * copy.
+ * Without the handoff, a rolling restart could remove the last copy of a rumor, because new nodes do not fetch the
+ * rumors from before their start.
+ *
+ * A node hands off its own rumors, and the rumors that it has _adopted_. It adopts a rumor when a leaving node hands
+ * the rumor off to it, or when the rumor's publisher dies.
  *
  * This file handles the messages, and `lifecycleHandoff.ts` repeats the request until the member lacks nothing.
  */

@@ -7,19 +7,20 @@ import { DuplicateFilter } from "../../internal/duplicateFilter.ts"
 const maxTransit = 2000
 
 /**
- * Recognizes rumors that have arrived before.
+ * Recognizes rumors that have arrived before, by their ids.
  *
- * The filter remembers each id for the `dedupWindow`. If too many ids arrive, it forgets the oldest ones earlier. The
- * filter tracks a cutoff time: ids from before the cutoff may have been forgotten. The node refuses rumors published
- * before the cutoff, because they could be duplicates.
+ * The filter normally remembers an id for at least the `dedupWindow`. It stores the ids in two _generations_. When the
+ * newer one is full, or older than that window, the filter forgets the older one and starts a new one. So in a flood,
+ * it forgets ids before the window has passed.
+ *
+ * A rumor whose id may have been forgotten could be a duplicate, so the node refuses it (`isTooOld`). For example, the
+ * filter forgets the generation of the ids that arrived until 12:00:00. From then on, the node refuses all rumors that
+ * were published before that time, even those that it has never seen.
  */
 export class SeenRumors {
   readonly #window: number
   #ids: DuplicateFilter
-  /**
-   * The filter holds two generations of ids, and forgets the older one when it starts a new one. This is the time at
-   * which the newer generation began.
-   */
+  /** The time at which the newer generation began. */
   #since: number
   /** The filter may have forgotten rumors that were published before this time. */
   #forgottenUntil = -Infinity
@@ -47,9 +48,10 @@ export class SeenRumors {
   add(id: number, now: number): void {
     const span = now - this.#since
     if (this.#ids.isFull || span >= this.#window + maxTransit) {
-      // Starting a generation forgets the ids of rumors that were published before `#since`. Set the cutoff a little
-      // later than that, because a copy of such a rumor can seem younger: its age does not include the time in transit.
-      // When many rumors arrive, this margin is shorter, so that the node still accepts new rumors.
+      // Starting a generation forgets the ids that arrived before `#since`. Also refuse the rumors that seem to be up
+      // to `maxTransit` newer, because a copy of a forgotten rumor can seem that much younger than it is. In a flood, a
+      // generation lasts only a short time (`span`). The margin is then half of that time, because the full margin
+      // would make the node refuse new rumors too.
       if (this.#ids.startGeneration()) this.#forgottenUntil = this.#since + Math.min(maxTransit, span / 2)
       this.#since = now
     }

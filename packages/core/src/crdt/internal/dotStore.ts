@@ -5,10 +5,13 @@
  * If a dot is in the causal context but not in the store, a later write has removed or replaced its data. Removed data
  * therefore need no tombstones, as in the optimized OR-set (Bieniusa et al. 2012).
  *
- * For each dot, a replica is in one of three states: it has not seen the dot, it has the data of the dot, or it has
- * already removed the data. A *join* merges two stores. For each dot, it keeps whichever of the two states comes later
- * in this list. If both replicas have data for the dot, their data are joined. The join is commutative, associative and
- * idempotent, provided that the context contains every dot in the store.
+ * For each dot, a replica goes through three stages: it has not seen the dot, it has the data of the dot, or it has
+ * removed the data. A *join* merges two stores, and keeps the later stage for each dot. For example, replica A has data
+ * under a dot, and replica B has none. If the context of B contains the dot, B has removed the data, and the join drops
+ * them. Otherwise B has not seen them yet, and the join keeps them. If both replicas have data for the dot, their data
+ * are joined.
+ *
+ * The join is commutative, associative and idempotent, provided that the context contains every dot in the store.
  */
 import { Malformed } from "../../internal/bytes.ts"
 import {

@@ -10,11 +10,13 @@
  *                                      <-    Staying
  * ```
  *
- * The answer of a member is called its handoff status: `Staying`, `Leaving`, `Unable` (it does not run the feature that owns
- * the data) or `Silent` (no answer).
+ * The answer of a member is called its handoff status: `Staying`, `Leaving`, `Unable` (it does not run the feature that
+ * owns the data) or `Silent` (no answer).
  *
- * A node reports itself as leaving before it gives its data away. So if the receiver still answers `Staying` the second
- * time, its own handoff has not begun yet, and will include the data.
+ * The second question is needed because the receiver can begin to leave during the transfer. It might then hand off its
+ * own data before the new data arrives, and the new data would be lost. But a node always answers `Leaving` before it
+ * begins its own handoff. So a second `Staying` proves that this handoff has not begun, and will include the new data.
+ * After any other answer, the leaving node looks for a receiver again.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"

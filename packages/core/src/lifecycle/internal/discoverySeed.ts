@@ -37,8 +37,8 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: 
     const address = Option.getOrUndefined(fromStringOption(seed))
     if (address === undefined) return Effect.fail(new InvalidSeed({ seed }))
     if (isNumeric(address)) return Effect.succeed([address])
-    // If the lookup fails, keep the host name in the list, where it counts as an unreachable node. With an empty list,
-    // this node would start a new cluster.
+    // If the lookup fails, keep the host name in the list, where it counts as an unreachable node. Dropping the name
+    // could leave the list empty, and this node would then start a new cluster.
     return transport.resolve(address).pipe(Effect.timeout(nameTimeout), Effect.orElseSucceed(() => [address]))
   }
 

@@ -1,14 +1,17 @@
 /**
  * Speeds up a shutdown by running the handoffs of several layers in parallel.
  *
- * In a handoff, a layer transfers its data to another member when the layer closes. Layers close one after another,
- * so each handoff would wait for the round trips of the previous one. When two handoffs follow each other closely, this
- * module therefore also starts the handoffs of the layers that will probably close next. These are the early
- * deliveries.
+ * In a handoff, a layer transfers its data to another member when the layer closes. Layers close one after another, so
+ * each handoff would wait for the round trips of the previous one.
  *
- * A layer that is still open does not report itself as leaving, so it can get more data after its early delivery, for
- * example from another leaving node. Each handoff has a `revision`, a text that changes with its data. If the revision
- * has changed since the early delivery, the layer delivers the data again when it closes.
+ * Suppose that the layers A, B, C and D close in this order. A hands off alone, because the application may be closing
+ * only this one layer. B begins right after A has finished, which suggests a shutdown. So this module delivers the data
+ * of C and D together with that of B. These are the early deliveries. When C and D close, they usually have nothing
+ * left to do.
+ *
+ * But C is still open after its early delivery, and does not report itself as leaving. So it can get more data, for
+ * example from another leaving node. To notice this, each handoff has a `revision`, a text that changes with its data.
+ * If the revision has changed since the early delivery, C delivers its data again when it closes.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -27,8 +30,9 @@ const maxEarly = 64
 const maxGap = 100
 
 /**
- * The result of an early delivery expires after this many milliseconds, because its receiver can crash. Until then, no
- * second early delivery of the same data starts.
+ * The result of an early delivery counts for this many milliseconds after the delivery has ended. A layer that closes
+ * later delivers its data again, because the receiver may have crashed meanwhile. While the result counts, no second
+ * early delivery starts for that layer.
  */
 const lifetime = 1000
 

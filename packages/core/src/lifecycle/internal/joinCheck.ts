@@ -1,8 +1,9 @@
 /**
- * Decides whether a starting node has found its cluster.
+ * Decides whether a starting node has found its cluster. The node is not ready until this check lets it go on.
  *
- * Having members is not enough, because two new nodes with the same wrong key would join each other. So the node asks
- * all seed addresses in rounds, until a ready node accepts it. Each question (`Kernel.queryNodeInfo`) has one of four
+ * Having members is not enough. Suppose that a deploy starts two new nodes with the same wrong key. They would join
+ * each other, become ready, and replace the old nodes, which have the data. So a starting node looks for a node that is
+ * already ready. It asks the seed addresses in rounds, and each question (`Kernel.queryNodeInfo`) has one of four
  * answers:
  *
  * - `Accepted`: a compatible node runs at the address. The answer says whether that node is ready.
@@ -10,8 +11,15 @@
  * - `Absent`: the connection has failed, so probably no node runs at the address.
  * - `Silent`: the question has timed out, so a partition may hide a node.
  *
- * The node may also go on without a ready node, for example as the first node of a new cluster. It never does so while
- * `Discovery` lists ready nodes that still run, because they have the cluster's data. `readyNodes.ts` keeps that list.
+ * After each round, the first of these rules that applies decides:
+ *
+ * 1. If a ready node accepts this node, this node goes on once that node is one of its members.
+ * 2. If `Discovery` fails, or lists nodes that have been ready (`readyNodes.ts`), this node keeps asking, because a
+ *    cluster with data may exist.
+ * 3. If a ready node has refused this node within the last `joinTimeout`, this node keeps asking.
+ * 4. If no question has timed out, and this node has joined another starting node or has nobody to ask, the cluster is
+ *    new. This node goes on.
+ * 5. Otherwise this node keeps asking until a deadline, normally `joinTimeout` after its start, and then goes on alone.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -72,11 +80,11 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, rea
   const running = new Set(discovery?.listsOnlyRunningNodes === true ? discovered : [])
   const ask = (address: Address) =>
     node.queryNodeInfo(address).pipe(
-      // If the discovery says that the node runs, treat a failed connection like a timeout, because a firewall can
+      // If the discovery says that the peer runs, treat a failed connection like a timeout, because a firewall can
       // refuse connections to a running node.
       Effect.map((answer) => answer._tag === "Absent" && running.has(address) ? noAnswer : answer),
-      // Treat a node that has been ready before as ready. It has the data, even if one of its conditions of `Readiness`
-      // is missing now.
+      // Treat a peer as ready if the discovery says that it has been ready before. Such a peer has the cluster's data,
+      // even if it is unready at the moment.
       Effect.map((answer) =>
         answer._tag === "Accepted" && readyNodes.includes(answer) ? { ...answer, isReady: true } : answer
       ),
@@ -180,8 +188,9 @@ class Evidence {
     if (this.#failingSince !== undefined || this.#readyNodes.mayRun) return undefined
     if (this.#isRefusedNow || (this.refusal !== undefined && !isLate)) return undefined
     const hasMet = this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))
-    // No ready node has answered. Go on before the deadline only if no question has timed out. Otherwise starting nodes
-    // could form an empty cluster while a partition hides the ready ones.
+    // No ready node has answered. Go on before the deadline only if this node has joined another starting node or has
+    // nobody to ask, and no question has timed out. A timeout can mean that a partition hides the ready nodes, and the
+    // starting nodes would then form a second, empty cluster.
     if (hasMet && this.#answers.every(({ _tag }) => _tag !== "Silent")) return { isAlone: false }
     return isLate ? { isAlone: true } : undefined
   }

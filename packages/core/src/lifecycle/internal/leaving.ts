@@ -1,9 +1,16 @@
 /**
  * Hands off the data and the messages of a leaving node to a member that stays, and then announces the leave.
  *
- * Each feature registers its data as a `Handoff`. `delivery.ts` delivers the data of one handoff to the current members. This file
- * adds the steps around that: it waits for the join, looks for further members if none takes the data, applies
- * `leaveTimeout`, and logs a failure.
+ * Each feature registers its data as a `Handoff`. Suppose that a node stops with writes that no other node has yet:
+ *
+ * 1. If the node has not joined its cluster yet, it waits up to 5 s for the join.
+ * 2. It delivers the writes to a member that stays (`delivery.ts`).
+ * 3. If the result is `Unwanted`, because no such member has opened the collection, the node tries again as long as a
+ *    member is still starting.
+ * 4. If the result is `Last`, because all other members leave or have left, the node contacts the dead members and the
+ *    seeds, and tries once more.
+ *
+ * These steps and the announcement share the time limit `leaveTimeout`. If data may be lost, the node logs that.
  */
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
@@ -93,8 +100,9 @@ const makeAttempt = Effect.fnUntraced(function*(
   return Effect.fnUntraced(function*(handoff: Handoff) {
     if (!isRefused() && isIsolated()) yield* Effect.exit(joined)
     if (isRefused() || isIsolated()) return "NotJoined" as const
-    // If no seed is a member, join the seeds first, so that they can get the data too. A restarted seed can be ready
-    // without any data before the other nodes have found it, and new nodes would then find only that empty seed.
+    // If no seed is a member, join the seeds first, so that they can get the data too. For example, the only seed has
+    // just restarted, and has become ready without data before the other nodes have found it. If the remaining nodes
+    // left without joining it, new nodes would find only that empty seed.
     const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
     if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
     const delivery = deliverToMembers(handoff)
@@ -120,7 +128,8 @@ export const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options
   const membership = yield* Membership
   const clock = yield* Clock.Clock
   const context = yield* Effect.context<never>()
-  // This condition of `Readiness` starts as met. It makes the node unready as soon as the node begins to leave.
+  // Add a condition to `Readiness` that is met while the node stays. `setLeaving` uses it to make the node unready as
+  // soon as the node begins to leave.
   const staying = yield* Effect.tap(startup.readiness.add("joined", ""), ({ met }) => met)
   const deliverToMembers = (handoff: Handoff) => deliver(handoff, node, (id) => hasLeft(membership, id))
   const attempt = yield* makeAttempt(seeds, startup, deliverToMembers)
@@ -185,10 +194,10 @@ const maxDead = 16
 const startTime = 10_000
 
 /**
- * Contacts the dead members, and joins those that answer, because a partition may just have healed. The question and
- * the join each have `timeout` milliseconds.
+ * Asks up to `maxDead` dead members whether they run, and joins those that answer, because a partition may just have
+ * healed. Each question and each join has `timeout` milliseconds.
  *
- * Returns true if a question has timed out. That member may still run behind a partition.
+ * Returns true if a question has timed out, because that member may still run behind a partition.
  */
 const rejoinDeadMembers = Effect.fnUntraced(
   function*(node: Kernel, membership: Membership["Service"], timeout: number) {

@@ -25,8 +25,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   const builds = yield* currentBuilds
   for (const build of builds) yield* build.hold(readiness)
-  // Without `Gossip.provideNode`, no build is registered. The node then cannot tell when the application has built its
-  // layers, and may become ready before that.
+  // A build tells the node when the application has created all its layers, and only `Gossip.provideNode` registers
+  // one. Without a build, the node may become ready while the application is still starting.
   const mayBeReadyEarly = builds.length === 0
   node.directory.setReadiness(readiness.isReadyUnsafe)
   const readyNodes = (yield* CurrentReadyNodes) ?? new ReadyNodes()
@@ -37,7 +37,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   let hasJoined = false
   let refusal: string | undefined
   let source: string | undefined
-  // `Ready` means that `/ready` has answered 200. It becomes `TooEarly` if data begins to load after that answer.
+  // `Ready` means that the HTTP route `/ready` has answered 200. The value becomes `TooEarly` if the application opens
+  // data after that answer, because a deploy then does not wait for that data.
   let report: "None" | "Ready" | "TooEarly" = "None"
 
   const notify = (listener: Listener) => {

@@ -148,8 +148,9 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
    */
   protected abstract probeOnDemand(entry: Entry): void
   /**
-   * Exchanges member tables with the node at an address, and reports the result to {@link Joining}. `query` is the
-   * state of the join through a seed, and is undefined outside a join.
+   * Exchanges member tables with the node at an address, and reports the result to {@link Joining}.
+   *
+   * @param query identifies the seed and the join attempt to which the result belongs. Undefined outside a join
    */
   protected abstract contact(to: Address, query: SeedQuery | undefined): void
 
@@ -302,7 +303,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
 
   /**
    * Returns the member table as a list of updates with a total size of at most `room` bytes. The list starts at a
-   * random entry. So if not all updates fit, later syncs send the entries that this one has left out.
+   * random entry. So if not all updates fit, later calls return the entries that this one has left out.
    */
   updates(room = this.context.maxRequestSize, isIncluded?: (entry: Entry) => boolean): Array<MemberUpdate> {
     const { context, now, settings, table } = this.state

@@ -161,9 +161,9 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   spread(entry: Entry, update: MemberUpdate, encoded?: Uint8Array): void {
     // After a restart, this node reloads its old table. Do not gossip these entries, because other members know them.
     if (this.state.isRestoring && entry !== this.state.self) return
-    // Do not gossip the departure of a member that this node has never seen alive. A joining node gets all earlier
-    // departures in its first sync, and other nodes have already spread them. The exception is an update that has
-    // itself arrived as gossip, in which case `encoded` is set.
+    // Do not gossip the departure of a member that this node has never seen alive, unless the update has itself arrived
+    // as gossip (`encoded` is then set). Otherwise a joining node would spread all the old departures that it gets in
+    // its first sync, although the other nodes know them.
     if (entry.isGone && entry.state.profile === undefined && encoded === undefined) return
     this.#gossip.add(entry, update, encoded)
   }

@@ -4,6 +4,11 @@
  *
  * The protocol is a state machine that runs in steps. A step handles one message, timer or command. If a step throws (a
  * "defect"), the node restarts the state machine.
+ *
+ * A long sleep of the computer needs special care. For example, a laptop sleeps for two days, and n3 leaves in that
+ * time. The other nodes forget n3 after `deadRetention`, so none of them can tell the laptop about the leave. If the
+ * laptop gossiped its old table, n3 would appear again at all nodes. So after such a sleep, each member is
+ * "unconfirmed" until there is evidence that it still runs, and this node sends no updates about it.
  */
 import { wireVersion } from "../../internal/formatVersion.ts"
 import { PauseDetector } from "../../internal/pauseDetector.ts"
@@ -40,9 +45,10 @@ export interface Handlers {
   /** Called when a member was removed from the table. */
   readonly onForgotten: (entry: Entry) => void
   /**
-   * Called when a member's `isLocallySuspected` flag has changed, which says that the member does not answer this node.
-   * Also called when a departed member releases its name, which it had kept from members at other addresses (see
-   * `table/nameConflicts.ts`).
+   * Called after two kinds of changes that are local to this node:
+   *
+   * - A member has stopped answering this node, or answers again (the flag `isLocallySuspected`).
+   * - A dead or departed member has given up its name, so that a member at another address can have it.
    */
   readonly onReachabilityChange: () => void
   /** Called when an update arrived that does not change the table. Such an update can confirm a suspicion. */
@@ -118,11 +124,7 @@ export class MembershipState {
   /** Number of times that the node has joined again after it had left. */
   #joins = 0
   #lastStepAt: number
-  /**
-   * Live members that nobody has confirmed since the computer of this node slept for a long time. Such a member may
-   * have left during the sleep, and other nodes may have removed it from their tables since. This node therefore sends
-   * no updates about unconfirmed members.
-   */
+  /** The live members for which there has been no sign of life since the last long sleep of the computer. */
   readonly #unconfirmed = new Set<Entry>()
 
   constructor(
@@ -192,11 +194,7 @@ export class MembershipState {
     if (pause > 0) this.#handlers.onPause(pause)
   }
 
-  /**
-   * Marks all other live members as unconfirmed, if the computer of this node slept for at least half of
-   * `deadRetention`. After `deadRetention`, other nodes forget the members that left during the sleep, and so can no
-   * longer tell this node about them.
-   */
+  /** Marks all other live members as unconfirmed, if the computer has slept for at least half of `deadRetention`. */
   detectSleep(millis: number): void {
     if (millis < this.settings.deadRetention / 2) return
     for (const entry of this.table.live) if (entry !== this.self) this.#unconfirmed.add(entry)

@@ -8,9 +8,11 @@ import type * as Swim from "./swim/messages.ts"
 export type Message = Swim.Message | Phi.Message | Bus.Message
 
 /**
- * Tells the node how to treat a membership protocol. The protocol gets messages from any sender (`accepts`), and the
- * node ends if the protocol fails for good (`isEssential`). A `VerifyRequest` may go to an address from which nothing
- * has arrived (`challenges`).
+ * Tells the node how to treat a membership protocol:
+ *
+ * - `accepts`: the protocol gets messages from any sender, not only from members.
+ * - `isEssential`: the node ends if the protocol fails for good.
+ * - `challenges`: a `VerifyRequest` may go even to an address that has never sent anything to this node.
  */
 export const membershipTraffic = {
   accepts: "Anyone",
@@ -18,8 +20,8 @@ export const membershipTraffic = {
   // The node may drop repeated copies of these messages. `Fail` is not in the list: ClusterBus ignores a `Fail` from an
   // unknown sender, so a later copy can still have an effect.
   idempotent: ["Alive", "Suspect", "Dead", "Left"],
-  // No updates are piggybacked on these messages. They verify updates that the peer has just sent, so the peer knows
-  // these updates. Each update is gossiped only a limited number of times, and sending it back would waste one of them.
+  // No updates are piggybacked on these messages. Each update is gossiped only a limited number of times, and here one
+  // of these times would be wasted: the messages verify updates that the peer has just sent, so the peer knows them.
   alone: ["VerifyRequest", "VerifyResponse"],
   challenges: ["VerifyRequest"]
 } as const satisfies Partial<DirectoryProtocol<Message, never>>

@@ -9,11 +9,14 @@
  *    magic  protocol  hash          hash         length and SchemaBinary, each
  * ```
  *
- * The destination is a hash of the cluster's name and the recipient. The recipient is a member's name, or any node. If
- * another node now has the address of that member, it drops the frame. This check keeps two clusters with the same name
- * from merging when an address moves from one cluster to the other. When a node answers a member, it uses the member's
- * address as the recipient instead. The message may have come from a new node at that address, whose name is not known
- * yet.
+ * The destination says which node may handle the frame, and other nodes drop it. It is a hash of the cluster's name and
+ * one of three recipients:
+ *
+ * - A member's name. This is the normal case. If the member's address has moved to a node of another cluster with the
+ *   same name, that node drops the frame, so the two clusters do not merge.
+ * - A member's address, in an answer to a message from that address. The message may have come from a new node there,
+ *   whose name is not known yet.
+ * - Any node of the cluster.
  *
  * The sender is a hash of the name and the advertised address of the node that has sent a datagram. If the cluster has
  * a key, this field is authenticated with the rest of the frame, whereas the source address of a datagram is not.

@@ -87,18 +87,19 @@ export const defaults = {
 const logCapacity = 256
 
 /**
- * Maximum number of datagrams that the node handles before other fibers run. The same limit applies to commands.
- * Between two turns, the fiber of a subscriber decodes only about 60 messages. With a higher limit, the node could
- * deliver messages faster than that, and overflow the subscriber's buffer.
+ * Maximum number of commands in one turn. The other inputs, such as datagrams, have a separate limit of the same size.
+ *
+ * The limit protects subscribers, whose fibers decode only about 60 messages between two turns. A node that delivered
+ * more than that would overflow their buffers.
  */
 const mailPerTurn = 32
 
 /**
- * The time limit for the commands of one turn, in milliseconds. The other inputs have the same limit, and whatever
- * remains waits for the next turn.
+ * The time limit for the commands of one turn, in milliseconds. The other inputs have a separate limit of the same
+ * length, which `bytesPerTurn` can extend. Whatever remains waits for the next turn.
  *
- * There are two reasons for the limit. The caller of a command resumes within the turn, and may compute for a long
- * time. Also, responses leave only after the turn, so a long turn keeps peers waiting.
+ * Responses leave only at the end of a turn, so a long turn keeps peers waiting. Even a few commands can take long,
+ * because the caller of a command resumes within the turn, and may then compute for a long time.
  */
 const timePerTurn = 4
 

@@ -1,9 +1,13 @@
 /**
  * Runs one protocol of a node, and isolates its failures.
  *
- * A protocol is a state machine, and one call of it is a step. All code of the protocol runs through its slot. The slot
- * catches each exception (a defect), so that no other protocol notices it. The supervisor later restarts the protocol
- * with a new state machine.
+ * A protocol is a state machine, and one call of it is a step. All code of the protocol runs through its slot, which
+ * catches each exception (a defect), so that no other protocol notices it.
+ *
+ * Suppose that a state machine throws while it runs a command from the application. The slot fails that command, drops
+ * the protocol's unsent messages, and stops calling the state machine. Further commands wait. After a delay, the
+ * supervisor calls `restart`. The slot then makes a new state machine from the saved state of the old one, tells it
+ * about the members, and runs all commands that have no result yet.
  */
 import * as Effect from "effect/Effect"
 import type { Address } from "../../Address.ts"
@@ -55,8 +59,8 @@ export class Slot implements Endpoint {
   /** Commands that have no result yet. After a restart, the new state machine runs them again. */
   readonly #commands = new Set<Command>()
   /**
-   * The members that have died, left or been forgotten since the defect. The next state machine is told about them,
-   * because it may take over state that still contains them.
+   * The members that have died, left or been forgotten since the defect. The slot reports them to the next state
+   * machine, because the saved state from which it starts may still contain them.
    */
   readonly #departures = new Map<string, MemberChange>()
   /** The command of the current step. */

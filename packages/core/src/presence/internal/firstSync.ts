@@ -29,8 +29,11 @@ export const syncPresence = Effect.fnUntraced(
     })
 
     /**
-     * Returns whether a missing list is worth waiting for. That is the case while any transfer makes progress. It is
-     * also the case if the list's owner is alive, and is the member that has accepted this node into the cluster.
+     * Returns whether a missing list is worth waiting for. A list that is marked as unavailable is not. Any other list
+     * is worth it in two cases:
+     *
+     * - The loading of some list has made progress in the last minute (`sourceGrace`).
+     * - The list's owner is alive, and is the member that has accepted this node into the cluster (`source`).
      */
     const isExpected = ({ isUnavailable, owner }: List) =>
       !isUnavailable &&

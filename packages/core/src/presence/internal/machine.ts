@@ -35,7 +35,7 @@ const digestInterval = 1000
  */
 const idleInterval = 5000
 
-/** Minimum time between two batches of rumors, in milliseconds. */
+/** Minimum time between two broadcasts of this node's changed slots, in milliseconds. */
 const batchInterval = 20
 
 /**
@@ -189,8 +189,9 @@ export class PresenceMachine implements KernelMachine<Message> {
     for (const list of lists.values()) {
       const count = counts.get(list.fingerprint)
       if (count === undefined || list === own) continue
-      // Compare with the version up to which the copy has no gap, and not with the count of the copy. For example, a
-      // copy with the changes 1, 3 and 4 has the same count as a peer with 1, 2 and 3, but lacks change 2.
+      // Compare the peer's count with `completeUpTo`, the number of the change up to which this copy has missed
+      // nothing. Comparing the two counts is not enough: a copy with the changes 1, 3 and 4 has the same count as a
+      // peer with 1, 2 and 3, but lacks change 2.
       if (count > list.completeUpTo || !list.isLoaded) this.pulls.add(list, peer.id, count, rumorTime)
     }
     this.pulls.advance()

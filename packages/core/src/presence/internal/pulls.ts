@@ -12,8 +12,12 @@
  *                                                   <-   PresenceDelta: the remaining slots
  * ```
  *
- * Any node with a copy can answer, so a missing link to the owner does no harm. One request covers many lists, so a new
- * node gets all lists from one peer.
+ * For example, the peer n2 reports more changes to the list of n1 than this node has. The pull asks n2 first. If n2
+ * fails, or has not delivered the changes after 500 ms, the pull also asks the owner n1, and then random members. Any
+ * node with a copy can answer, so a missing link to the owner does no harm.
+ *
+ * One request serves all pulls that are due, so a new node can get all lists from one peer. A copy is _loaded_ once
+ * this node has received the whole list.
  */
 import type { KernelContext } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
@@ -29,14 +33,15 @@ const wantedSize = 192
 const maxRequests = 8
 
 /**
- * Once a pull has asked this many peers, it starts a request only to the owner of the list. If all requests fail, the
- * pull ends, and anti-entropy starts a new one when it finds the difference again.
+ * Once a pull has asked this many peers, it chooses no further peer except the owner of the list. It can still join a
+ * request that another pull has started. If all its requests fail, the pull ends, and anti-entropy starts a new one
+ * when it finds the difference again.
  */
 const maxAsked = 4
 
 /**
- * A pull also asks the next peer if it has not finished after this many milliseconds, multiplied by the number of peers
- * that it has asked. So it waits 500 ms for the first peer, and 1000 ms for the second one.
+ * How long a pull waits for a peer before it also asks the next one, in milliseconds. The time grows with each peer:
+ * 500 ms for the first, 1000 ms for the second, and so on up to 2000 ms.
  */
 const hedgeDelay = 500
 
@@ -109,8 +114,8 @@ export class Pulls {
   /** Returns whether the first loading of any list has made progress in the last `millis` milliseconds. */
   hasProgressed(millis: number): boolean {
     const since = this.#context.now - millis
-    // It also counts as progress if bytes still arrive from a peer whose open request was sent before that period,
-    // because one response can take minutes on a slow link.
+    // One response can take minutes on a slow link. So it also counts as progress if a request has been open for the
+    // whole period, and bytes from its peer are still arriving.
     return this.#progressAt > since
       || [...this.#busy.values()].some(({ peer, sentAt }) => sentAt < since && this.#context.isHeardSince(peer, since))
   }
@@ -128,12 +133,12 @@ export class Pulls {
     const { members } = this.#context
     const zoneDistance = ({ source }: Pull) =>
       members.zone === undefined || members.get(source)?.zone === members.zone ? 0 : 1
-    // Begin at a random pull, so that nodes that start together ask different owners. They then collect all lists
-    // sooner.
+    // Rotate the pulls by a random offset, so that nodes that start together ask different owners first. They then
+    // collect all lists sooner.
     const pulls = [...this.#pulls.values()]
     const start = pulls.length > 1 ? Math.floor(this.#context.random.nextDoubleUnsafe() * pulls.length) : 0
-    // Begin with the pulls whose source is in the zone of this node. The first request asks its peer for all due lists,
-    // so that peer should be in the same zone.
+    // Then move the pulls whose source is in this node's zone to the front. The first request asks its peer for all due
+    // lists, so that peer should be in the same zone.
     for (
       const pull of [...pulls.slice(start), ...pulls.slice(0, start)].sort((a, b) => zoneDistance(a) - zoneDistance(b))
     ) {

@@ -32,8 +32,8 @@ import { headSize } from "../reconcilable.ts"
 import { SymbolDecoder } from "./symbolDecoder.ts"
 
 /**
- * Number of symbols that a node initially requests per expected difference. The node requests the remaining symbols in
- * small batches.
+ * The node first requests about this many symbols per estimated difference. That is a little less than the 1.35 that
+ * decoding needs, and the node requests the rest in small batches.
  */
 const symbolsPerItem = 1.2
 

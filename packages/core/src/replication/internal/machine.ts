@@ -350,9 +350,11 @@ export class ReplicaMachine implements KernelMachine<Message> {
   /** Writes this node's entries again with corrected times, after its clock was found to be wrong. */
   #rewriteTimestamps(): void {
     const { clock, clock: { members: { latest, own, setBack }, now } } = this.#context
-    // Find out how far the clock was ahead. If the wall clock is still wrong, that is its difference from the members'
-    // time. If it has been corrected already, use the amount by which it was set back. If that is unknown too, assume
-    // that the last write happened just now.
+    // Find out how far the clock was ahead:
+    // - If the wall clock is still wrong, use its difference from the members' time.
+    // - If the wall clock has been corrected already, use the amount by which it was set back.
+    // - If that amount is unknown, assume that the last write happened just now, and use the difference between its
+    //   timestamp and the current time.
     const ahead = own === latest ? setBack ?? clock.last.millis - now : own - latest
     let last = atMillis(now)
     for (const { collection, stability } of this.#drivers.values()) {

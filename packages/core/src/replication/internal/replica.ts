@@ -520,10 +520,11 @@ const makeWrite = ({ node, run }: NodeParts, collection: CollectionParts) => {
   ): Effect.fn.Return<Version | "Outdated" | undefined, E | WriteError> {
     if (collection.isClosing) return yield* fail(new CollectionClosed({ collection: name }))
     const result = yield* run<WriteResult>((_, complete) => action(complete))
-    // This fiber resumes before the node has ended its current turn, so the caller's next write can run in the same
-    // turn. That is safe, because the node limits the number of writes in a turn. But yield if a rumor waits to be sent
-    // at the end of the turn. Also yield if one step can resume many callers, as the end of a commit to a durable store
-    // does.
+    // This fiber resumes in the middle of the node's turn, which is a limited series of steps. Usually the fiber does
+    // not yield, so that the caller's next write can run in the same turn. The limit on the steps ensures that the turn
+    // still ends. The fiber yields in two cases:
+    // - A rumor waits to be sent, which happens only at the end of the turn.
+    // - One step may have resumed many callers, as the end of a commit to a durable store does.
     if (collection.hasPublished || store.isDurable || result._tag !== "Written") {
       collection.hasPublished = false
       yield* Effect.yieldNow

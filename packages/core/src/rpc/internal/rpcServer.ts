@@ -27,9 +27,11 @@ interface Client {
 }
 
 /**
- * Returns the second id of a client: the client 7 also has the id -7. Calls with `discard`, whose caller does not wait
- * for the result, run under this id. The id is never reported as disconnected. Otherwise Effect would interrupt the
- * handlers of these calls as soon as the caller closes its idle connection.
+ * Returns the second id of a client: the client 7 also has the id -7.
+ *
+ * A call with the option `discard` returns as soon as its handler has started, and the handler must keep running even
+ * if the caller then closes the connection. But Effect's server interrupts all handlers of a client that disconnects.
+ * So these calls run under the second id, which is never reported as disconnected.
  */
 const discardId = (id: number): number => -id
 

@@ -128,10 +128,12 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   }
 
   /**
-   * Delivers the batches whose delivery a defect may have interrupted. A defect can occur after the rumor store has
-   * recorded the id of a batch, but before the subscribers have got the batch. The node then counts as having the
-   * batch, so no peer would send it again. After a repeated defect, the batch may be the cause, so the subscribers get
-   * a gap instead.
+   * After a restart, delivers the batches whose delivery the defect may have interrupted. A defect can occur after the
+   * broadcast machine has recorded the id of a batch, but before the subscribers have got the batch. The node would
+   * then treat every further copy as a duplicate, so the subscribers would never get the batch.
+   *
+   * If the defect has followed soon after another one, the batch itself may be the cause. The function then delivers
+   * nothing, and reports a gap instead.
    */
   #recoverFromDefect(): void {
     const saved = this.#saved
@@ -139,7 +141,7 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     if (saved === undefined) return
     if (saved.isRepeated) return this.#reportGap(this.broadcast.now, "Defect")
     // Also deliver the last batch that this node has published on each topic. The defect can have occurred after that
-    // batch entered the publisher's log, but before it entered the rumor store.
+    // batch entered the publisher's log, but before the broadcast machine got it.
     const ownBatches = Array.from(saved.publisher.topics.values(), ({ log }) => log.last.rumor)
     for (const rumor of [saved.broadcast.interruptedBatch, ...ownBatches]) {
       if (rumor !== undefined) this.#receiver.onBatch(rumor, true)
@@ -327,8 +329,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     this.#isWatchingOutages = true
     const check = () => {
       const { now } = this.broadcast
-      // The gap goes only to subscribers that started before the time passed to `#reportGap`. A later subscriber needs
-      // only newer messages, which peers still store.
+      // Peers still store the messages that are younger than the retention, so only older ones can be lost. A
+      // subscriber that started later than the time passed to `#reportGap` needs none of those, and gets no gap.
       if (this.#outages.check(now, this.#lastContact(), context.members.size > 0)) {
         this.#reportGap(now - options.retention + maxCatchUpTime, "Outage")
       }

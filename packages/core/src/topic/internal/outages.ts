@@ -2,9 +2,10 @@
  * Notices that this node has been out of reach for longer than the _retention_, which is the time for which nodes keep
  * the messages of topics. The subscribers then get a _gap_, which tells them that they have missed messages.
  *
- * The sequence numbers of a publisher reveal a loss only if the node hears from that publisher again. But the publisher
- * may have ended during the outage, and all nodes may have dropped its messages since. So after a long outage, the node
- * assumes that it has missed messages.
+ * For example, the retention is one minute, and this node is cut off for five minutes. In the first minute, another
+ * node publishes a message and ends. When the link returns, all nodes have dropped that message, and no later sequence
+ * number of its publisher will ever reveal the loss. So after a long outage, the node assumes that it has missed
+ * messages.
  *
  * There are two kinds of outages:
  *
@@ -13,8 +14,9 @@
  *   side of a partition. The loss of a single member is no split, because the crash of one node must not cause a gap at
  *   all others.
  *
- * The gap comes when the outage ends, because only then can a subscriber read the current state again. The subscribers
- * also get one gap as soon as the retention has passed, because the outage may never end.
+ * The subscribers get a gap at two moments. The first is when the outage has lasted for the retention, because the
+ * outage may never end. The second is when the outage ends, because a subscriber typically reacts to a gap by reading
+ * the current state again, and only now can it do so.
  *
  * A node cannot tell a partition from a crash of the members behind it. So such a crash can cause a needless gap.
  */
@@ -44,8 +46,8 @@ interface LostGroup {
   readonly noticedAt: number
   readonly members: Set<string>
   /**
-   * The time from which the length of the split counts: the last contact with any of the members, or the last time that
-   * the return of one of them has caused a gap.
+   * The time from which the length of the split counts. At first, this is the last contact with any of the members.
+   * When one of them returns and causes a gap, the count starts again.
    */
   since: number
   /** Whether the subscribers have got a gap because the split has become long. */
@@ -63,8 +65,9 @@ export class Outages {
   /** Whether each member is reachable, which means that it is neither suspected nor dead. */
   readonly #isReachable = new Map<string, boolean>()
   /**
-   * Whether the most recent departure of a member was a death, as opposed to a deliberate leave. A node without members
-   * expects messages only after a death, because the node itself may then be the one that is cut off.
+   * Whether the last member that departed was declared dead, as opposed to leaving deliberately. This matters when no
+   * members remain. After a leave, the node is really alone, and silence is normal. After a death, the node itself may
+   * be the one that is cut off, so silence counts as an outage.
    */
   #wasLastDepartureDeath = false
   /** Whether the node had any reason to expect a message at the last check. */
@@ -127,9 +130,11 @@ export class Outages {
   }
 
   /**
-   * Counts a new member as the return of one lost member, which it may have replaced in a deploy on the other side of
-   * the partition. But the new member may also have started on this side, so it does not count for a split that is
-   * still short.
+   * Removes one lost member from a group when a new member appears. A deploy on the other side of the partition may
+   * have replaced the lost members, so that they never return under their own names.
+   *
+   * The function leaves a split alone that has not become long yet, because the new member may just as well have
+   * started on this side.
    */
   #onNewMember(now: number): void {
     for (const group of this.#groups) {
@@ -179,7 +184,10 @@ export class Outages {
    *
    * A silence counts from the contact before the last one, because one contact does not prove that the node has caught
    * up. For example, a paused process first reads the old datagrams in its socket, even if the network has failed
-   * since. A long silence still ends at the first contact, because its gap covers all that the node has missed.
+   * since.
+   *
+   * Once a silence is long, a single contact does end it. The node then need not catch up, because the gap covers all
+   * that it has missed.
    */
   #checkSilence(now: number, lastContact: number): boolean {
     const isLong = now - this.#previousContact > this.#maxOutage

@@ -4,6 +4,12 @@
  * The publisher groups its messages into numbered _batches_, and keeps the recent ones in a _log_. It _pushes_ a batch
  * by sending it without a request. A _window_ is the unit of flow control, at most 256 KiB of batches (see `log.ts`).
  *
+ * A short delay of one member should not cost it any messages, but a member that stays slow must not slow the others
+ * down. For example, a member's link becomes slow during a flood. The member falls behind, and is `Lagging`. When the
+ * log is about to evict batches that the member lacks, `publish` waits. If the member catches up, it has lost nothing.
+ * If it is still far behind after 4 s, it is _too slow_, and becomes `Overloaded`. `publish` then continues, and the
+ * member's subscribers get a _gap_, a notice of missed messages, for the batches that it cannot fetch in time.
+ *
  * | state        | the member                             | gets pushes | `publish` waits before it loses batches |
  * | ------------ | -------------------------------------- | ----------- | --------------------------------------- |
  * | `InSync`     | keeps up                               | yes         | not needed                              |
@@ -20,8 +26,8 @@
  * - any state to `Stalled`: it has not answered for 1 s, or its acks have not advanced for 10 s.
  * - `Stalled` to the state that fits its lag: an ack arrives, and it is not stuck any more.
  *
- * The timeouts count the ticks of a timer. So a member does not seem stalled after a pause of the publisher's own
- * process.
+ * The two timeouts that lead to `Stalled` count the ticks of a timer, and do not read a clock. So a member does not
+ * seem stalled after a pause of the publisher's own process.
  */
 import type { Peer } from "../../node/Protocol.ts"
 import { type Log, type Logs, windowsPerAck } from "./log.ts"
@@ -32,14 +38,15 @@ export type State = "InSync" | "Lagging" | "Overloaded" | "Stalled"
 export const tickInterval = 200
 
 /**
- * A member is stalled after this many milliseconds without an ack. The publisher asks a stalled member for an ack only
- * once per such period.
+ * A member that owes an ack is stalled after this many milliseconds without one. The publisher asks a stalled member
+ * for an ack only once per such period.
  */
 const silenceTimeout = 1000
 
 /**
- * A member is also stalled if its acks have not advanced for this many milliseconds. The time is long, because on a
- * slow link, several seconds can pass in which only batches after a missing one arrive.
+ * A member is _stuck_, and becomes stalled, if the number in its acks has not risen for this many milliseconds. The
+ * time is long, because one missing batch keeps that number from rising. On a slow link, the missing batch can take
+ * several seconds to arrive, although later batches arrive all the time.
  */
 const stuckTimeout = 10_000
 
@@ -47,8 +54,9 @@ const stuckTimeout = 10_000
 const maxDelay = 4000
 
 /**
- * After a member was too slow, `publish` does not wait for it again for this many milliseconds. A slow member that
- * skips a gap seems to have caught up for a moment. Without this pause, it would hold up the others again and again.
+ * After a member was too slow, `publish` does not wait for it again for this many milliseconds. The reason is that a
+ * slow member seems to have caught up whenever it skips the batches that it has lost. Without this probation, it would
+ * then hold up the others again and again.
  */
 const probationTime = 10_000
 
@@ -58,8 +66,10 @@ const probationTime = 10_000
 const problemAfter = 5000
 
 /**
- * A member is far behind if it lacks 4 windows, and its oldest missing batch is at least 1 s old. In a flood, a healthy
- * member often lacks that much for a moment. So if the batch is younger, the member must lack 16 windows.
+ * A member is far behind if it lacks too many windows. The limit depends on the age of its oldest missing batch:
+ *
+ * - If that batch is at least 1 s old (`lateAfter`), the limit is 4 windows.
+ * - If it is younger, the limit is 16 windows, because in a flood a healthy member often lacks 4 for a moment.
  */
 const lagWindows = 4
 const burstWindows = 16
@@ -111,7 +121,7 @@ export class Progress {
   #tooSlowAt = -Infinity
   /** The last time at which the member was too slow although another member kept up. */
   #outpacedAt = -Infinity
-  /** Milliseconds for which the member has been far behind, without the time in which it was silent. */
+  /** Milliseconds for which the member has been far behind. Time in which it did not answer is not counted. */
   #behindFor = 0
 
   constructor(member: Peer, log: Log, logs: Logs) {
@@ -128,8 +138,10 @@ export class Progress {
 
   /**
    * Returns whether this member counts for flow control: `publish` waits when the windows of all such members are full.
-   * A stalled member does not count. Neither does a member that has recently been slower than others, because it would
-   * slow the topic down while the faster ones are away, for example in a deploy.
+   *
+   * A stalled member does not count. Neither does a member that was too slow in the last 10 s while another member kept
+   * up. If the fast members were away, for example in a deploy, that member would otherwise slow the topic down to its
+   * own pace.
    */
   canSetPace(now: number): boolean {
     return this.state !== "Stalled" && now - this.#outpacedAt >= probationTime
@@ -225,8 +237,8 @@ export class Progress {
 
   #isFarBehind(now: number): boolean {
     const windows = this.log.windowsAfter(this.#position)
-    // Less than one window is never far behind. The test for `lagFraction` could say otherwise, because with many busy
-    // topics, one window can be a large fraction of a log.
+    // A member that lacks less than one window is never far behind. This check must come first: with many busy topics,
+    // each log is small, so even less than a window can exceed `lagFraction` of a log.
     if (windows < 1) return false
     const maxWindows = this.#lagTime(now) >= lateAfter ? lagWindows : burstWindows
     return windows >= maxWindows || this.log.shareAfter(this.#position) >= lagFraction * this.#logs.capacity

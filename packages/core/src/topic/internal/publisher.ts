@@ -1,10 +1,19 @@
 /**
- * The publisher's side of a topic. It groups the messages of this process into numbered _batches_, learns from acks how
- * far each member has got, and sends the batches that a member asks for with a nack. `receiver.ts` is the other side,
- * and `machine.ts` shows the exchange.
+ * The publisher's side of a topic. `receiver.ts` is the other side, and `machine.ts` shows the exchange.
  *
- * The _log_ of a topic keeps its recent batches. The _window_ of a member is the amount of data that it may leave
- * unacknowledged (see `log.ts`). `progress.ts` defines when a member is in sync, lagging or stalled.
+ * The publisher groups the messages of this process into numbered _batches_, and broadcasts each batch as a rumor. It
+ * keeps the recent batches of each topic in a _log_. For example, it publishes the batches 1 to 20:
+ *
+ * - The member a acknowledges 20. It needs nothing more.
+ * - The member b has missed 7, and asks for it with a nack. The publisher sends 7 again from the log.
+ * - The member c has missed 20, and no later batch reveals that loss. So the publisher adds the message `LatestBatch`,
+ *   with the number 20, to a datagram that it sends to c anyway.
+ * - The member d owes an ack. While any member does, a timer _ticks_ every 200 ms, and the publisher asks for the
+ *   missing acks. After 1 s without an answer, d is _stalled_, and `publish` does not wait for it.
+ *
+ * The acks also provide flow control. The _window_ of a member is the amount of data that it may leave unacknowledged
+ * (see `log.ts`). For each member and topic, a `Progress` holds the last ack and a state: in sync, lagging (far
+ * behind), overloaded (far behind for too long) or stalled.
  */
 import * as Bytes from "effect/Bytes"
 import type { Address } from "../../Address.ts"
@@ -54,8 +63,8 @@ export class Publisher {
   /** The last time at which each member has got a `LatestBatch`. */
   readonly #piggybackedAt = new Map<Address, number>()
   /**
-   * The members that have sent an ack on any topic since the last tick. `#advancing` has those among them whose ack had
-   * a higher number than before.
+   * The members that have sent an ack on any topic since the last tick. `#advancing` holds those of them whose ack had
+   * a higher number than their previous ack.
    */
   readonly #answering = new Set<Address>()
   readonly #advancing = new Set<Address>()
@@ -79,11 +88,12 @@ export class Publisher {
   // ---------------------------------------------------------------------------
 
   /**
-   * Returns whether `publish` must wait on a topic. There are two reasons:
+   * Returns whether `publish` must wait on a topic. It must wait in two cases:
    *
-   * - The windows of all members are full. So a publisher is never faster than its fastest member. Members that are
-   *   stalled, or known to be slower than others, do not count.
-   * - A lagging member is about to lose batches. `Progress` limits this wait to a few seconds.
+   * - Even the fastest member has a full window. This check ignores stalled members, and members that were too slow in
+   *   the last 10 s while another member kept up. If it ignores all members, this case does not apply.
+   * - The log will soon evict a batch that a lagging member still lacks. This wait ends after at most about 4 s,
+   *   because the member then counts as overloaded.
    */
   mustWait(topic: string): boolean {
     let hasPaceSetter = false
@@ -98,8 +108,12 @@ export class Publisher {
   }
 
   /**
-   * Returns how many bytes of messages the next batch of a topic may have. While any member that needs the topic has no
-   * connection to this node, a batch must fit into a datagram, because a firewall may never let the connection open.
+   * Returns how many bytes of messages the next batch of a topic may have.
+   *
+   * A batch that exceeds a datagram needs a connection, and a firewall may never let that connection open. So the batch
+   * must fit into a datagram if a member without a connection may need it. Two checks look for such a member:
+   * `usesDatagrams` covers the members to which this node has sent its last batch directly, and
+   * `#hasMemberWithoutConnection` also covers those that get the batches from another member, or fetch them.
    */
   maxBatchSize(topic: string): number {
     const { broadcast } = this.#environment
@@ -109,12 +123,14 @@ export class Publisher {
   }
 
   /**
-   * Returns whether a member may need the topic's batches, but has no open connection to this node. This complements
-   * `broadcast.usesDatagrams`, which covers only the members to which this node sends the batches directly. That check
-   * misses the members that get the batches through a relay, and those that are far behind.
+   * Returns whether the batches of a topic must stay small, because a member has no open connection to this node.
+   * Whether such a member counts depends on its state:
    *
-   * Under load, only the members that are far behind count. It is then normal that a member behind a relay has no
-   * connection to this node, and small batches would slow the whole topic down.
+   * - A lagging or overloaded member always counts.
+   * - A member that is in sync counts only under low load. Under high load, it is normal that such a member gets the
+   *   batches from another member, and has no connection to this node. Small batches would then slow the whole topic
+   *   down.
+   * - A stalled member never counts.
    */
   #hasMemberWithoutConnection(topic: string): boolean {
     const { broadcast, context } = this.#environment
@@ -174,7 +190,8 @@ export class Publisher {
       if (status !== "Alive" && isKnown) members.delete(address)
       if (status !== "Alive" || isKnown) continue
       members.set(address, new Progress({ id, address }, log, logs))
-      // a member that has moved to this address gets no further messages at its former one
+      // The member may have moved here from another address. Delete the progress of each address that no longer belongs
+      // to a member, so that this node stops sending requests for acks to it.
       for (const former of members.keys()) {
         if (former !== address && !context.members.hasAddress(former)) members.delete(former)
       }
@@ -184,12 +201,15 @@ export class Publisher {
   }
 
   /**
-   * Tells a member that returns after a partition what it has missed.
+   * Lets a member that returns after a partition find out which batches it has missed.
    *
-   * The message `LatestBatch` would tell the member, but it travels only on the direct link, which may still be down.
-   * Anti-entropy takes any path, but repairs only batches within the retention. So if the last batch of a topic is half
-   * a retention old, this function publishes an empty batch. The number of the empty batch reveals the earlier batches
-   * to every node that gossip can reach.
+   * The member notices its losses as soon as it gets the last batch of a topic. Anti-entropy brings it that batch
+   * through any peer, but only until the batch's retention ends. So if half of the retention has already passed, this
+   * function publishes an empty batch, whose retention begins now. If the empty batch has the number 21, it shows the
+   * member that the batches up to 20 exist.
+   *
+   * The message `LatestBatch` alone is not enough, because it needs the direct link to the member, which may still be
+   * down.
    */
   onReturn(member: Address): void {
     const { context, options } = this.#environment
@@ -217,7 +237,8 @@ export class Publisher {
   receive(from: Address, message: Of<"BatchAck" | "BatchNack">): void {
     const { context, options } = this.#environment
     const progress = this.state.topics.get(message.topic)?.members.get(from)
-    // Ignore a message with another session, because it is meant for a former process with the name of this node.
+    // `session` is a random number that identifies this process. Ignore a message with another session, because it is
+    // meant for a former process with the name of this node.
     if (progress === undefined || message.session !== options.session) return
     if (message._tag === "BatchNack") return this.#resend(progress, message)
     const acknowledgedBefore = progress.acknowledged
@@ -230,7 +251,10 @@ export class Publisher {
     this.#calls.acceptWaiting(message.topic)
   }
 
-  /** Answers a nack with the batches that the log still has, and with a `BatchGap` for the earlier ones. */
+  /**
+   * Answers a nack by sending the missing batches again. If the oldest of them are evicted, expired or older than the
+   * member's `maxAge`, a `BatchGap` tells the member that they will not come.
+   */
   #resend({ log, member }: Progress, { maxAge, numbers }: Of<"BatchNack">): void {
     const { broadcast, context } = this.#environment
     const [firstMissing] = numbers
@@ -291,8 +315,8 @@ export class Publisher {
       const hasInSyncMember = [...members.values()].some(({ state }) => state === "InSync")
       for (const progress of members.values()) {
         if (progress.owesAck) this.#scheduleTick()
-        // Once this tick has sent the maximum number of requests, do not update the remaining members. They would
-        // otherwise count as silent without having been asked.
+        // Once this tick has sent the maximum number of requests, skip the remaining members. `onTick` would otherwise
+        // advance their timeouts, and they could become stalled without having been asked for an ack.
         if (requests === maxRequestsPerTick) continue
         const { address } = progress.member
         const shouldAsk = progress.onTick({
@@ -341,8 +365,9 @@ export class Publisher {
   }
 
   /**
-   * Returns whether the retention of a batch has passed. A batch does not expire while the node's rumor store still has
-   * it, because that store keeps a batch longer while a member fetches it over a slow link.
+   * Returns whether a batch has expired: its retention has passed, and the broadcast protocol has dropped its own copy.
+   * That protocol keeps a batch beyond the retention while a member fetches it over a slow link, and the log must then
+   * keep the batch too.
    */
   #isExpired({ publishedAt, rumor }: Entry): boolean {
     const { broadcast, context, options } = this.#environment

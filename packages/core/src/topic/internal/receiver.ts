@@ -3,17 +3,21 @@
  * of each publisher in order, acknowledges them, and asks for missing ones. `publisher.ts` is the other side, and
  * `machine.ts` shows the exchange.
  *
- * A node does this for every topic, even without a subscriber. The node relays the batches of all topics, so their
- * publishers must notice if it is slow.
+ * A node acknowledges and repairs every topic, even one to which it does not subscribe. The reason is that the node
+ * forwards the batches of all topics to other nodes, so their publishers must notice if it is slow.
  *
  * A _source_ is one publishing process on one topic. A _hole_ is a range of missing batches of a source, and a _gap_ is
- * its report to the subscribers. A hole goes through three stages:
+ * its report to the subscribers. For example, the batches 6 and 8 have arrived. The hole is 7, and 8 waits in a buffer.
+ * As long as 7 does not arrive, the hole goes through three stages:
  *
- * 1. For half a second, the node waits, because gossip usually brings the batch. It then sends nacks to the publisher.
- * 2. After `gapTimeout` without progress, the subscribers get a gap. But later batches still wait, because a partition
- *    can end, and the missing batch can then arrive.
- * 3. From then on, the node skips the hole if the publisher has sent `BatchGap`, if the retention has passed, or if
- *    anti-entropy is off. It skips a hole at any stage if the batches behind it take too much memory.
+ * 1. For half a second, the node waits, because gossip usually brings 7. It then sends nacks to the publisher.
+ * 2. After `gapTimeout` without progress, the subscribers get a gap. But 8 still waits, because a partition can end,
+ *    and 7 can then arrive.
+ * 3. The node _skips_ the hole, and delivers 8, once it no longer expects 7. That is when the publisher has answered
+ *    with `BatchGap` ("I will not send 7"), or when 7 is older than the retention. If anti-entropy is off, this stage
+ *    follows the gap at once.
+ *
+ * If the waiting batches take too much memory, the node reports and skips a hole without going through these stages.
  */
 import type { Address } from "../../Address.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
@@ -32,9 +36,9 @@ const maxSources = 65_536
 const sweepInterval = 1000
 
 /**
- * The batches that wait behind holes may take this many times the limits of the rumor store (`maxBytes` and
- * `maxRumors`), for all sources together. A factor of 1 is not enough, because each of several publishers can be ahead
- * of this node by almost these limits.
+ * Limits the batches that wait behind holes, for all sources together, as a multiple of the options `maxBytes` and
+ * `maxRumors`. A factor of 1 is not enough, because each publisher keeps that much, and this node can be behind several
+ * publishers at once.
  */
 const maxBufferedStores = 2
 
@@ -48,9 +52,9 @@ const tickInterval = 100
 const defaultGapTimeout = 5000
 
 /**
- * The node reduces the age of a batch by this factor, because other nodes have measured the age, and their clocks can
- * run faster. Without the factor, a batch that was published after a subscriber started could seem older than that
- * subscriber.
+ * The node multiplies the reported age of a batch by this factor, because other nodes have measured the age, and their
+ * clocks can run faster. Without the factor, a batch that was published just after a subscriber started could seem to
+ * be from before that start, and the subscriber would not get it.
  */
 const driftFactor = 0.99
 
@@ -104,7 +108,7 @@ interface Repair {
   readonly upTo: Position
   /** Time since the last arrival of a batch that this repair waits for. */
   withoutProgress: number
-  /** Time since the last nack, or since the next batch has arrived directly from the publisher. */
+  /** Time since the last nack. It also restarts when the first missing batch arrives directly from the publisher. */
   sinceNack: number
   /** The highest number in the last nack. Undefined before the first nack. */
   requestedUpTo?: number
@@ -216,7 +220,8 @@ export class Receiver {
     if (repair === undefined || sequence.next > repair.upTo.number) {
       repair = { upTo: sequence.latest, withoutProgress: 0, sinceNack: 0 }
       this.#repairs.set(source, repair)
-      // A new repair sends its nack at once only if gossip has already had `nackDelay` to bring the newest batch.
+      // For a new repair, there is a second condition: the newest batch must be at least `nackDelay` old. Gossip may
+      // otherwise still bring the missing batches.
       const { now, nackDelay } = this.#environment.options
       isNackDue &&= now() - sequence.latest.localPublishTime >= nackDelay
     }
@@ -244,13 +249,17 @@ export class Receiver {
     return source
   }
 
-  /** Forgets the sources of ended processes, once their rumors are so old that the node would refuse them. */
+  /**
+   * Forgets the sources of processes that have ended. It keeps a source for `dedupWindow` after its last message,
+   * because until then the node could still accept a late batch of that source.
+   */
   #forgetEndedSources(): void {
     const { broadcast: { now }, context, options } = this.#environment
     const { sources } = this.state
     if (now - this.#sweptAt < sweepInterval) return
     this.#sweptAt = now
-    // of all processes that have had one name, only the one with the newest batch can still run
+    // A restarted node has one source for each of its processes. Only the process with the newest batch can still be
+    // running.
     const newestByOrigin = new Map<string, Source>()
     for (const source of sources.values()) {
       const newest = newestByOrigin.get(source.name.origin)
@@ -266,9 +275,9 @@ export class Receiver {
   }
 
   /**
-   * Limits the memory of the batches that wait behind holes. Skips the holes of the source with the largest buffer if
-   * that buffer exceeds the limits of the rumor store, or if all buffers together exceed `maxBufferedStores` times
-   * these limits.
+   * Limits the memory of the batches that wait behind holes. One source may use up to `maxBytes` and `maxRumors`, and
+   * all sources together `maxBufferedStores` times as much. Above either limit, the function skips the holes of the
+   * source with the largest buffer, which empties that buffer.
    */
   #limitMemory(): void {
     const { maxBytes, maxRumors } = this.#environment.options
@@ -293,7 +302,10 @@ export class Receiver {
     return this.#environment.options.subscriptions.get(name.topic)?.hasBackPressure() === true
   }
 
-  /** Returns an ack for a source. Under back-pressure it repeats the last number, which slows the publisher down. */
+  /**
+   * Returns an ack for a source. While a subscriber cannot keep up (back-pressure), the ack repeats the number of the
+   * previous ack, which slows the publisher down.
+   */
   #nextAck(source: Source): Of<"BatchAck"> {
     if (!this.#hasBackPressure(source)) {
       source.acknowledged = source.sequence.next - 1
@@ -345,11 +357,12 @@ export class Receiver {
   #recordProgress(source: Source, number: number, { hops }: Rumor): void {
     const repair = this.#repairs.get(source)
     if (repair === undefined || number > repair.upTo.number || source.sequence.has(number)) return
-    // The batch does not count as progress if the publisher has said that it will not send an earlier missing one.
+    // Restart the gap timeout, unless the publisher has sent `BatchGap` for a batch that is still missing. That batch
+    // will not come from the publisher, so other arrivals must not postpone its gap.
     if (this.#lostPosition(source, repair) === undefined) repair.withoutProgress = 0
     // Postpone the nack if the batches come in order and directly from the publisher, because a nack would then only
-    // cause duplicates. Do not postpone it if they come through a relay: the relay may be slow, and the publisher can
-    // send them sooner.
+    // cause duplicates. Do not postpone it if another member forwards them: that member may be slow, and the publisher
+    // can send them sooner.
     if (hops === 1 && number === source.sequence.next) repair.sinceNack = 0
   }
 
@@ -375,7 +388,8 @@ export class Receiver {
     const { sequence } = source
     const repair = this.#repairs.get(source)
     if (repair === undefined) return
-    // skip the hole if the subscribers that needed it have ended
+    // The subscribers that needed the first hole may have ended. `learn` skips the hole if it is older than all
+    // remaining subscribers.
     sequence.learn(sequence.endOfFirstHole())
     if (sequence.next > repair.upTo.number) return
 
@@ -405,8 +419,9 @@ export class Receiver {
     repair.requestedUpTo = numbers.at(-1) ?? repair.upTo.number
     const publisher = context.members.get(origin)
     if (publisher === undefined || numbers.length === 0 || !options.sendsNacks) return
-    // The nack needs an unknown time to reach the publisher, and the batches grow older meanwhile. So `maxAge` has a
-    // margin, which grows while no batch arrives.
+    // `maxAge` tells the publisher to leave out the batches from before the oldest subscription. It includes a margin,
+    // because the batches grow older while the nack is in transit. The transit time is unknown, so the margin grows
+    // while no batch arrives.
     const margin = options.nackDelay + repair.withoutProgress
     const maxAge = Math.max(0, Math.ceil((options.now() - sequence.consumer.since()) / driftFactor + margin))
     context.send(publisher.address, { _tag: "BatchNack", topic, session, numbers, maxAge })
@@ -417,9 +432,11 @@ export class Receiver {
     const { broadcast, context, options } = this.#environment
     const { name: { origin }, sequence } = source
     const lostPosition = this.#lostPosition(source, repair)
-    // Postpone the gap while this node is still downloading rumors, because a large batch can take long on a slow link.
-    // Do so only if the publisher is reachable, because a reachable publisher sends `BatchGap` if the batch is gone.
-    // Without that condition, the downloads of other batches could postpone the gap for ever.
+    // Postpone the gap while this node is still downloading rumors, because the missing batch may be among them, and
+    // can take long on a slow link.
+    //
+    // The downloads of other batches must not postpone the gap for ever. So the node waits only while the publisher is
+    // reachable: such a publisher ends the wait with `BatchGap` if the batch is gone.
     const isPublisherReachable = context.now - context.lastContact(origin) < gapTimeout
     if (lostPosition === undefined && isPublisherReachable && broadcast.isFetching(gapTimeout)) return
 

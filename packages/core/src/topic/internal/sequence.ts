@@ -5,10 +5,10 @@
  * the batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4. A _gap_ is the
  * report of a hole to the subscribers.
  *
- * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch
- * (`localPublishTime`) is only an estimate, because its age does not include the time in transit. So the sequence
- * adjusts the times of its batches and gaps, so that they never decrease. For example, the estimates 100, 98 and 105
- * become 100, 100 and 105. A subscriber that started at 99 then gets all three batches, and does not lose the second.
+ * A subscriber gets only the batches whose time (`localPublishTime`) is not before its start. But that time is an
+ * estimate, so three consecutive batches can have the times 100, 98 and 105. A subscriber that started at 99 would then
+ * get the first and the third batch, and silently lose the second. To prevent this, the sequence raises the times of
+ * its batches and gaps so that they never decrease: here to 100, 100 and 105.
  */
 import type { Rumor } from "../../broadcast/Strategy.ts"
 
@@ -34,7 +34,7 @@ interface BufferedBatch {
   readonly rumor: Rumor | undefined
   readonly size: number
   readonly localPublishTime: number
-  /** The batch before this one. If that batch is missing, it is the end of a hole. */
+  /** The position of the preceding batch. If that batch is missing, it is the last batch of a hole. */
   readonly previous: Position
 }
 
@@ -91,8 +91,8 @@ export class Sequence {
   }
 
   /**
-   * Returns the newest position that was published at or before a time. It considers `latest`, and the position before
-   * each buffered batch.
+   * Returns the newest batch that is known to have been published at or before a time. The candidates are `latest` and
+   * the predecessor of each buffered batch. These include the last batch of each hole.
    */
   lastPositionBefore(time: number): Position | undefined {
     if (this.latest.localPublishTime <= time) return this.latest
@@ -108,7 +108,7 @@ export class Sequence {
     const { localPublishTime, number } = position
     const isOrdered = this.consumer.isOrdered()
     if (!isOrdered) {
-      // a topic without order also gets a batch that was skipped before
+      // On a topic without order, deliver the batch at once, even if the sequence has already skipped its number.
       this.consumer.onBatch({
         ...rumor,
         localPublishTime: number < this.next ? localPublishTime : Math.max(this.#time, localPublishTime)

@@ -33,8 +33,9 @@ const maxWaiting = 256 * 1024
 const ackDelay = 1000
 
 /**
- * A sender resets a channel after this many milliseconds without an acknowledgement. After a partition, TCP itself
- * could wait for minutes before it retransmits, and would then deliver old datagrams.
+ * A sender resets a channel after this many milliseconds without an acknowledgement, and opens a new one for the next
+ * datagram. If it kept the channel through a partition, TCP could wait for minutes before it retransmits, and would
+ * then deliver old datagrams.
  */
 const ackTimeout = 5000
 

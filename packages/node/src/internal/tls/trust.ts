@@ -1,4 +1,8 @@
-/** Keeps the credentials of a node up to date, and resets the connections that they no longer allow. */
+/**
+ * Keeps the TLS credentials of a node up to date: its certificate, its key and the authorities that it trusts. TLS
+ * checks a certificate only at the handshake, so this module also watches the open connections. It resets a connection
+ * if the peer's certificate expires, or if an authority that was trusted at the handshake is removed.
+ */
 import type { Address } from "@effect-gossip/core/Address"
 import type { RefusalReceiver, Transport } from "@effect-gossip/core/transport/Transport"
 import type { TcpSocket } from "@effect-gossip/transport-udp/TcpEndpoint"

@@ -1,9 +1,11 @@
 /**
  * Moves the counts of rate limits between nodes when the owners of their keys change.
  *
- * A count is the state of one limit, and one node owns each key. There is a single rule: a node sends each of its
- * counts to the current owner, unless that owner is known to have it. This covers a join, a stop, a crash and the end
- * of a partition. For example, a join looks like this:
+ * A count is the state of one limit, such as "40 of 100 tokens are used". One node owns each key, and a handoff moves
+ * the key's count to a new owner, which would otherwise start again at 0 used tokens.
+ *
+ * There is a single rule: a node sends each of its counts to the current owner, unless that owner is known to have it.
+ * This covers a join, a stop, a crash and the end of a partition. For example, a join consists of these RPCs:
  *
  * ```text
  * joining node                each peer
@@ -13,8 +15,8 @@
  *                       <-    answer to handOver
  * ```
  *
- * Until the handoff is complete, the peers are "sources": before the new owner answers a request to consume tokens, it
- * reads the count of that key from them.
+ * The new owner already gets requests to consume tokens while the counts are on their way. So until the handoff is
+ * complete, it first reads the count of each requested key from the peers, which are then called its "sources".
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
@@ -32,8 +34,8 @@ import type { Peers } from "./peers.ts"
 export const handoffTimeout = 10_000
 
 /**
- * Time for which a former owner remains a source after its handoff. If several nodes join at once, a count can first
- * go to another new node, and so reach its final owner later.
+ * Time for which a former owner remains a source after it has sent its counts. If several nodes join at once, the
+ * former owner may have sent a count to another new node, from which the count reaches this node only later.
  */
 const handoffGracePeriod = "1 second"
 

@@ -48,7 +48,8 @@ export class KeyOwners {
 
   /**
    * Returns the node to which this node first sends a request for a key. Normally this is the owner. If the owner is
-   * unreachable, this node does not take over the key at once. It asks another peer, which may still reach the owner.
+   * unreachable, this node prefers another peer to itself, even if it is next on the hash ring. That peer may still
+   * reach the owner, and the key then keeps a single owner.
    */
   firstHopOf(key: string): string {
     if (this.#reachesAll) return this.ownerOf(key)

@@ -21,15 +21,18 @@ export class Roles extends Presence.Service<Roles>()(endpoint, {
   waitForSync: false
 }) {}
 
-/** A role that a peer states in a call is used immediately. After this time, the role is read from `Presence` again. */
+/**
+ * A role that a peer states in a call applies immediately, because `Presence` may lag behind. After this time, the role
+ * in `Presence` applies again.
+ */
 const statedRoleLifetime = "10 seconds"
 
 const retryInterval = "500 millis"
 
 /**
- * Fails after `millis`, as the timeout of a call. The effect sleeps in two steps. If this process is blocked during the
- * first step, a single timer would fire before the process has read an answer that arrived in the meantime. The second
- * step gives it time to read that answer.
+ * Fails after `millis`, as the timeout of a call. The effect sleeps in two steps, in case this process is blocked for
+ * longer than `millis`. A single timer would then fire before the process has read an answer that arrived in the
+ * meantime. With two steps, the second sleep only begins after the blockage, which leaves time to read the answer.
  */
 const failAfter = (millis: number) =>
   Effect.sleep(0.8 * millis).pipe(
@@ -79,8 +82,8 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   const greet = (name: string) =>
     Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), failAfter(answerTime))))
 
-  // Greets an unreachable peer until it answers. Waiting until the member counts as alive would not be enough, because
-  // a probe of the failure detector can succeed through other members while direct calls fail.
+  // Sends the RPC `greet` to an unreachable peer until it answers. The status of the member cannot replace this test:
+  // the failure detector also probes through other members, so a member can be alive while direct calls to it fail.
   const recover = Effect.fnUntraced(function*(name: string) {
     while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
     if (unreachable.delete(name)) changed()

@@ -8,11 +8,14 @@
  *   check  ---------> check ----------------> answers; or the peer finds that it cannot reach the owner either
  * ```
  *
- * Each node skips the owners that it cannot reach. So if the peer cannot reach the owner either, the key moves to the
- * next node on the hash ring. When the deadline of a check has passed, the node that holds the check decides by itself.
- * It uses the last "count" (the state of the limit) that it has seen for the key.
+ * For example, the option `timeout` is 1 s, and the owner of a key has crashed. The caller waits 500 ms for the owner,
+ * and then sends the check to another peer, because the fault could be in the caller's own link. That peer waits 250 ms
+ * for the owner. It then treats the next node on the hash ring as the owner, and gets the answer from there.
  *
- * The checks that begin in the same tick travel in one batch, and share their timers.
+ * If a check still has no answer at its deadline, the node that is waiting for the answer decides by itself. It uses
+ * the last "count" (the state of the limit) that it has seen for the key.
+ *
+ * The checks that begin in the same turn of the event loop travel in one batch, and share their timers.
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
@@ -42,8 +45,9 @@ interface Trip {
 }
 
 /**
- * Fractions of the option `timeout`. `call` limits the first call to a peer. `serving` is the time in which that peer
- * must answer, and `nestedCall` limits each call that forwards checks or reads counts.
+ * The time limits along the way of a check, as fractions of the option `timeout`. With a `timeout` of 1 s, the caller
+ * waits 500 ms for a peer (`call`). That peer must answer within 400 ms (`serving`). If it has to call another node to
+ * forward checks or to read counts, it waits 250 ms for that node (`nestedCall`).
  *
  * The fractions decrease, so that a peer gives up before its caller does. Otherwise, if a peer forwarded a check to a
  * dead owner, the caller would time out first, and would mark the healthy peer as unreachable.
@@ -123,8 +127,9 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
   }, Effect.ignore())
 
   /**
-   * Answers checks on this node. While keys are moving to this node (a handoff), it first reads and merges the counts
-   * of their former owners. If the owners have changed in the meantime, it routes the checks again.
+   * Answers checks on this node. Shortly after keys have moved to this node, their former owners may still have newer
+   * counts, so the function first reads and merges those. If the keys were assigned anew during that read, it routes
+   * the checks again.
    */
   const decide = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: ReturnType<Peers["owners"]>) {
     const sources = handoff.sources()

@@ -41,8 +41,8 @@ export interface Bounds {
 }
 
 /**
- * The possible delays of a store's answers in an outage of the mode `late`, in milliseconds. A lease lasts 3 s by
- * default. The two short delays (600 and 1100 ms) must not make a holder lose its lease.
+ * The delays, in milliseconds, with which a store can answer during an outage of the mode `late`. A lease lasts 3 s by
+ * default, and its holder is expected to keep it despite the two short delays (600 and 1100 ms).
  */
 const lateness = [600, 1100, 2000, 5000]
 
@@ -206,9 +206,11 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
 }
 
 /**
- * Turns half of the crashes into kills (if `killsToo` is set), and makes half of the TCP firewalls reject packets
- * instead of dropping them. The changed half are the faults whose start time is an odd number of milliseconds. A random
- * choice is not used, because one more random number would change the schedule that each existing seed generates.
+ * Changes a fault if its start time is an odd number of milliseconds, which is true for about half of the faults. A
+ * crash becomes a kill (if `killsToo` is set), and a TCP firewall rejects packets instead of dropping them.
+ *
+ * The start time serves as the coin toss, because drawing one more random number would change the schedule that each
+ * existing seed generates.
  */
 const variantOf = (fault: Fault, killsToo: boolean): Fault => {
   if (fault.at % 2 === 0) return fault
@@ -217,8 +219,9 @@ const variantOf = (fault: Fault, killsToo: boolean): Fault => {
 }
 
 /**
- * Removes the new address or the new id from a crash or a kill, if the bounds do not allow them. Both need the bound
- * `moves`. A new id also needs `stayDown`, because for the other nodes, the member with the old id stays down forever.
+ * A crashed or killed node can restart with a new address or a new id. This function removes these properties from the
+ * fault if the bounds do not allow them. A new address needs the bound `moves`. A new id needs both `moves` and
+ * `stayDown`, because the other nodes see the member with the old id stay down forever.
  */
 const withinBounds = (fault: Fault, { moves, stayDown }: Bounds): Fault => {
   if ((fault._tag !== "Crash" && fault._tag !== "Kill") || (moves && stayDown)) return fault

@@ -1,9 +1,15 @@
 /**
  * Starts and ends the faults of a simulation at their scheduled times.
  *
- * An injected fault is first pending, then active, and then ended. A fault without an end, such as a clock jump, takes
- * effect once and never counts as active. A schedule can also contain operations, such as a deploy. `orchestrator.ts`
- * performs them, one at a time.
+ * A fault with a duration is first pending, then active, and then ended. For example, a crash at 2 s for 5 s is pending
+ * for 2 s. The node then crashes, and the fault is active. At 7 s, the fault ends, and the node restarts. A one-time
+ * fault, such as a clock jump, is never active: it is over as soon as it has taken effect.
+ *
+ * Faults of the same kind can overlap at a node. For example, its clock runs at the rate 2 from 1 s to 10 s, and at the
+ * rate 0.5 from 3 s to 5 s. The active fault that started last applies, so the rate is 2, then 0.5, and from 5 s on 2
+ * again.
+ *
+ * A schedule can also contain operations, such as a deploy. `orchestrator.ts` performs them, one at a time.
  */
 import * as Addresses from "@effect-gossip/core/Address"
 import type * as Cause from "effect/Cause"
@@ -57,8 +63,8 @@ export interface FaultInjection {
   /** Ends all active faults, cancels all pending ones, and heals the network. */
   readonly heal: Step
   /**
-   * Returns the milliseconds since the last fault ended. Returns 0 while a fault or an operation is active, or while a
-   * process is starting or leaving.
+   * Returns the milliseconds since the last disturbance, such as the end of a fault or of a process. Returns 0 while a
+   * fault or an operation is active, or while a process is starting or leaving.
    */
   readonly quietFor: () => number
   /** The time at which the last of all injected faults ends, on the same clock as `now`. */
@@ -145,8 +151,9 @@ const makeNodeFaults = <R>(
   }
 
   /**
-   * Crashes or kills a node. If crashes overlap, the node restarts when the last of them ends. A node that was already
-   * down before the crash stays down.
+   * Crashes or kills a node, and restarts it when the fault ends. If several such faults overlap, the node restarts
+   * when the last of them ends. If the node is already down for another reason, such as a stop, the fault does nothing,
+   * and does not restart the node.
    */
   const crash = Effect.fnUntraced(function*(entry: Entry, fault: typeof Fault.Crash.Type | typeof Fault.Kill.Type) {
     const node = yield* nodes.get(fault.node)
@@ -179,7 +186,8 @@ const makeNodeFaults = <R>(
   })
 
   const join = Effect.fnUntraced(function*(name: string) {
-    // if another fault has already added the node, that fault also stops it
+    // Do nothing if the node is already up, for example because of an overlapping `Join` fault. Only the fault that has
+    // started the node stops it.
     if (nodes.all.some((node) => node.info.name === name && isUp(node))) return withoutEnd
     yield* nodes.join(name)
     const end = Effect.gen(function*() {
@@ -453,7 +461,8 @@ export const make = Effect.fnUntraced(function*<R>(
       trace.record({ _tag: "FaultBegan", id: entry.id, fault })
       const { end } = yield* apply(entry, fault)
       const duration = Fault.durationOf(fault)
-      // a crash, kill or join without an end is a permanent change, and does not count as an active fault
+      // A crash, kill or join without a duration is a permanent change of the cluster. Do not count it as active,
+      // because `quietFor` would then stay at 0.
       const isPermanent = ["Crash", "Kill", "Join"].includes(fault._tag) && duration === Infinity
       if (end === undefined || isPermanent) return
       entry.end = end

@@ -74,8 +74,8 @@ export const schema = ({ at, kinds, size, span }: Bounds): Schema.Codec<Draw> =>
   const absence = Schema.TaggedStruct("Absence", { at, for: span, nodes: Schema.Literals(fewer) })
   const restarts = operations.filter((operation) => !variants.Scale.includes(operation))
   if (restarts.length === 0) return Schema.Union([...operations, absence])
-  // Half of the absences are the hardest case: only one node remains, and it restarts before the others return. No node
-  // then keeps any data in memory.
+  // Half of the absences are the hardest case: only one node remains, and it restarts before the others return. At that
+  // moment, no node has the data in memory any more.
   const hardest = Schema.Struct({ ...absence.fields, nodes: Schema.Literal(1), last: Schema.Union(restarts) })
   const any = Schema.Struct({ ...absence.fields, last: Schema.optionalKey(Schema.Union(restarts)) })
   return Schema.Union([...operations, Schema.Union([hardest, any])])

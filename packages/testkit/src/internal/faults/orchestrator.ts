@@ -1,10 +1,14 @@
 /**
- * Performs deploys, scaling and restarts on the nodes of a simulation, as an orchestrator such as Kubernetes does. Like
- * Kubernetes, it waits until each new process is ready, restarts a process that crashes before it is ready, and kills a
- * process that does not stop in time. The module `Operation` has the details.
+ * Performs deploys, scaling and restarts on the nodes of a simulation, as an orchestrator such as Kubernetes does.
  *
  * The "fleet" is the set of nodes that should be running when an operation begins. A "successor" is a new node that
- * replaces an old one in a deploy: `n0.1` is the successor of `n0`.
+ * replaces an old one in a deploy. For example, a rolling deploy with a `surge` of 1 (one extra node at a time)
+ * replaces the fleet `n0`, `n1` as follows:
+ *
+ * 1. It starts `n0.1`, the successor of `n0`, and asks every 100 ms whether `n0.1` is ready. If the process crashes
+ *    before it is ready, it is restarted after 10 s. If it is not ready after 10 minutes, the deploy fails.
+ * 2. It stops `n0`. If the process has not ended after 30 s, it is killed.
+ * 3. It replaces `n1` with `n1.1` in the same way.
  */
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import * as Arr from "effect/Array"
@@ -127,9 +131,9 @@ export const make = <R>(
   })
 
   /**
-   * Returns the firewall that separates the new processes of a deploy from the old ones. The firewall lasts until
-   * `cutOff.for` milliseconds after this call. `admit` moves nodes to the side of the new processes, and `remove` ends
-   * the firewall.
+   * Returns the firewall that separates the new processes of a deploy from the old ones. Without the option `cutOff`,
+   * the firewall does nothing. With it, the firewall lasts until `cutOff.for` milliseconds after this call. `admit`
+   * moves nodes to the side of the new processes, and `remove` ends the firewall early.
    */
   const firewallOf = (fleet: ReadonlyArray<Node<R>>, cutOff: Rollout["cutOff"]) => {
     const endsAt = now() + (cutOff?.for ?? 0)

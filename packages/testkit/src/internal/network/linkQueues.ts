@@ -17,10 +17,11 @@ export class LinkQueue {
 
   /**
    * Adds a datagram to the queue. Returns the time at which it will have been sent, or `undefined` if the queue is
-   * full.
+   * full. `capacity` is the size of the queue in bytes.
    *
    * A datagram waits behind at most `capacity / 2` bytes of TCP data, even if a connection still has megabytes to send.
-   * This models that TCP waits for acknowledgements, and keeps the rest of its data outside the queue.
+   * The reason is that a real TCP sender queues only a part of its data, and holds the rest back until acknowledgements
+   * arrive.
    */
   datagram(now: number, size: number, bandwidth: number, capacity: number): number | undefined {
     this.setBandwidth(now, bandwidth)

@@ -2,7 +2,13 @@
  * Maps a destination address to the transport that receives the message. A transport can have several addresses, get a
  * new address, or be behind a NAT.
  *
- * Links, partitions, counters and events refer to a transport by its identity: the address with which it was opened.
+ * The "identity" of a transport is the address with which it was opened. Links, partitions, counters and events refer
+ * to a transport by its identity. For example, a node with the identity `10.0.0.1:7946` restarts at the new address
+ * `192.168.0.1:7946`. Datagrams to the new address now reach the node, and datagrams to the old one are dropped. A
+ * partition of `10.0.0.1:7946` still applies to the node.
+ *
+ * Peers see the datagrams of a transport behind a NAT as coming from the NAT's "outside" address. A peer's datagram to
+ * that address passes only if the transport has sent a datagram to that peer in the last 30 s.
  */
 import * as Address from "@effect-gossip/core/Address"
 
@@ -66,17 +72,17 @@ export class Routes {
   }
 
   /**
-   * Returns the identity of the transport with this address. Returns `undefined` for an unknown address, and also for a
-   * transport whose identity is its only address.
+   * Returns the identity of the transport for which `visible` lists this address. Returns `undefined` if `visible` does
+   * not list the address: it is unknown, or it is both the identity and the only address of a transport.
    */
   ownerOf(address: Address): Address | undefined {
     return this.owners.get(address)
   }
 
   /**
-   * Returns the identity to which a message for this address goes. An unknown address counts as its own identity.
-   * Returns `undefined` if a transport was opened with this address as its identity, but peers can reach it only at
-   * other addresses.
+   * Returns the identity of the transport to which a message for this address goes. Returns `undefined` if the address
+   * is the identity of a transport that is reachable only at other addresses, for example because it has moved. An
+   * unknown address is returned unchanged.
    */
   identityOf(address: Address): Address | undefined {
     return this.owners.get(address) ?? (this.visible.has(address) ? undefined : address)
@@ -134,7 +140,8 @@ export class Routes {
 
   /**
    * Returns the source address of a connection as the accepting transport at `to` sees it. `end` is the address of the
-   * caller's socket. Its port is kept, but its host changes if the caller is behind a NAT or has other addresses.
+   * caller's socket. The result has the port of `end`. Its host differs from that of `end` if the caller is behind a
+   * NAT, or sends from another address than its identity.
    */
   callerOf(end: Address, to: Address): Address {
     const { host, port } = Address.parts(end)

@@ -149,8 +149,8 @@ export class TcpSocket implements Wire {
     this.path.sender.sockets.delete(this)
     this.path.count("openConnections", -1)
     this.connection.onDropped(outcome)
-    // If the peer's process has already closed its socket, or has never accepted the connection, drop that socket too.
-    // No process uses either end any more, so further retransmissions need not be simulated.
+    // Drop the peer's socket too if its process has already closed it, or has never accepted the connection. No process
+    // then uses either end, so further retransmissions need not be simulated.
     if (this.peer.state === "Closing" || this.peer.state === "New") this.peer.drop(outcome)
   }
 
@@ -164,8 +164,8 @@ export class TcpSocket implements Wire {
     this.write(bytes)
   }
 
-  // Sends a window update: the local process has read `count` bytes, so the peer may send that many more. The model
-  // never loses these updates. It therefore needs no window probes, with which real TCP recovers from a lost update.
+  // Sends a window update: the local process has read `count` bytes, so the peer may send that many more. Unlike in
+  // real TCP, these updates are never lost, so the simulation needs no way to recover from such a loss.
   credit(count: number): void {
     this.connection.network.timing.schedule(this.path.latency(), () => this.peer.process?.credit(count))
   }

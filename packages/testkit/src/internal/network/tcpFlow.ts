@@ -14,8 +14,13 @@
  *                                 <-   ack
  * ```
  *
- * If no acknowledgement arrives in time, the sender sends a "probe": it repeats the first segment of the oldest
- * unacknowledged flight.
+ * The congestion window limits the number of unacknowledged bytes. It grows when flights arrive, and shrinks after a
+ * loss such as the one above.
+ *
+ * If flight 1 is lost too, no acknowledgement reveals the loss. So when no acknowledgement arrives in time, the sender
+ * sends a "probe": it repeats the first segment of the oldest unacknowledged flight. The first probe is TCP's tail loss
+ * probe. Each further probe stands for a retransmission timeout, and the wait between these probes doubles up to 2
+ * minutes. After about 15 minutes without an answer, the flow gives up.
  */
 import type { Timing } from "../virtualTime/timing.ts"
 
@@ -36,8 +41,9 @@ export interface Path {
   /** Decides at random whether the next flight is lost. Also returns its size, from 1 to `count` bytes. */
   draw(count: number): readonly [size: number, isLost: boolean]
   /**
-   * Sends a flight. Returns two times: when the flight leaves the link's queue (`leavesAt`), and when the queue has
-   * space for the next flight (`nextAt`).
+   * Sends a flight, and calls `arrive` when the flight arrives. For a lost flight, `arrive` is `undefined`. Returns two
+   * times: when the flight leaves the link's queue (`leavesAt`), and when the queue has space for the next flight
+   * (`nextAt`).
    */
   send(size: number, arrive: (() => void) | undefined): { readonly leavesAt: number; readonly nextAt: number }
   /** Sends an acknowledgement in the opposite direction. */
@@ -82,17 +88,15 @@ export class TcpFlow {
   private window = initialWindow
   private threshold = Infinity
   /**
-   * The sequence number of the first flight that was sent after the congestion window was last reduced. The loss or
-   * arrival of an earlier flight does not change the window, so that one burst of losses reduces the window only once.
+   * The number of the first flight that was sent after the last reduction of the congestion window. Flights with lower
+   * numbers no longer change the window. For example, if three flights in a row are lost, the first loss reduces the
+   * window, and the other two do not.
    */
   private recoveryEnd = 0
 
   private roundTrip: number
   private variation: number
-  /**
-   * The number of probes since the last acknowledgement. The first one is TCP's tail loss probe. Each later one stands
-   * for a retransmission timeout.
-   */
+  /** The number of probes since the last acknowledgement. At 2 or more, a retransmission timeout has occurred. */
   private probes = 0
   private probeTimer: Timer | undefined
   private nextAt = 0
@@ -213,7 +217,7 @@ export class TcpFlow {
     const oldest = this.flights[0]
     if (oldest === undefined) return
     const timeout = this.roundTrip + Math.max(minTimeout, 4 * this.variation)
-    // Wait longer if only one segment is in flight, because a real peer may delay the acknowledgement of such a
+    // Wait longer if only one segment is unacknowledged, because a real peer may delay the acknowledgement of a single
     // segment.
     const isSingle = this.flights.length === 1 && this.inFlight <= segmentSize
     const queued = oldest.leavesAt - this.timing.now()

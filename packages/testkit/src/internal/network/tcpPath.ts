@@ -75,9 +75,11 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   }
 
   /**
-   * Sends a flight, and calls `arrive` when it arrives. The returned `nextAt` delays the next flight until the link's
-   * queue is at most half full. Connections that share a link therefore fill half of its queue, and then send
-   * alternately as space becomes free.
+   * Sends a flight, and calls `arrive` when it arrives. `arrive` is `undefined` for a lost flight.
+   *
+   * The returned `nextAt` is the time at which the link's queue will be at most half full. The caller sends its next
+   * flight no earlier. So if several connections share a link, they fill half of its queue together, and then take
+   * turns as space becomes free.
    */
   send(size: number, arrive: (() => void) | undefined): ReturnType<Path["send"]> {
     const { bandwidth, queue } = this.link
@@ -86,8 +88,8 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     const leavesAt = isLimited ? this.sender.queueTo(this.to, now).stream(now, size, bandwidth) : now
     if (arrive !== undefined && !this.isCut()) {
       this.lastArrival = Math.max(this.lastArrival, leavesAt + this.latency())
-      // Each timer runs the oldest callback in `inTransit`, so the packets stay in order even if rounding swaps two
-      // timers.
+      // Rounding can make the timer of a later packet fire first. To keep the packets in order, each timer delivers the
+      // oldest packet in `inTransit`, which need not be the packet for which the timer was set.
       this.inTransit.push(arrive)
       this.network.timing.schedule(Math.round((this.lastArrival - now) * 1000) / 1000, this.arriveNext)
     }

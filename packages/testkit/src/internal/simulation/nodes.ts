@@ -1,6 +1,18 @@
 /**
  * The nodes of a simulation. A node is like a computer: it keeps its name, clocks and disk while its processes start
  * and end.
+ *
+ * A process owns two scopes. `socket` holds its access to the outside: the transport, the disk, and the connections to
+ * the stores. `scope` holds its layers: the gossip node and the application. The order in which these scopes close
+ * decides how the process ends:
+ *
+ * - A stop closes `scope` first. The finalizers can still send, so the node can tell its peers that it leaves.
+ * - A kill closes `socket` first. The finalizers still run, but can neither send nor write. Peers see that their
+ *   connections are reset.
+ * - A crash is like a kill, but first powers the machine off, so that peers get no notice at all.
+ *
+ * Starting and leaving can take virtual time. So a crash or a kill can also hit a process that is still building its
+ * layers (`starting`), or that is still running its finalizers after a stop (`leaving`).
  */
 import * as Address from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
@@ -112,11 +124,15 @@ export interface Node<R> {
   id: string
   /** Number of times the node has been started. */
   starts: number
-  /** Time between the start of the gossip node and the start of the application, in milliseconds. */
+  /**
+   * Time between the start of the gossip node and the start of the application, in milliseconds. It simulates an
+   * application that is slow to start.
+   */
   startup: number
   /**
-   * The `Readiness` service of a process whose application is delayed by `startup`. With this service, a deploy can ask
-   * whether the process is ready while it is still starting, as a request to `/ready` would.
+   * The `Readiness` service of a process whose application is delayed by `startup`. During the delay, the field
+   * `process` is not set yet. A deploy then uses this field to ask whether the process is ready, as a request to
+   * `/ready` would.
    */
   earlyReadiness: Readiness["Service"] | undefined
   /**
@@ -140,9 +156,9 @@ export interface Nodes<R> {
   /** The version of the application that newly added nodes run. */
   version: number
   /**
-   * Whether an operation, such as a deploy, has ever begun. Until then, nodes join the cluster through the first node
-   * by default. An operation may remove that node, so afterwards they join through up to 16 of the nodes that should
-   * run (`isWanted`).
+   * Whether an operation, such as a deploy, has ever begun. This decides the default seeds, through which a node joins
+   * the cluster. Before the first operation, the only seed is the first node. An operation may remove that node, so
+   * from then on, the seeds are up to 16 of the nodes that should run (`isWanted`).
    */
   isOrchestrated: boolean
   /** Adds a node without starting it. */
@@ -392,10 +408,9 @@ const makeLayerOf = <R, E>(
       return Effect.sleep(startup)
     }))
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
-    // If `options.protocol` provides no membership protocol, `layerDefaultProtocol` adds Swim below. The cast declares
-    // services that may be missing at run time: for example, `PhiDetector` exists only if `options.protocol` provides
-    // it. If an option of `Gossip.layer` asks for such a service with the value `byo` ("bring your own"), and the
-    // service is missing, `Gossip.layer` fails.
+    // The cast claims services that `options.protocol` may not provide. A missing membership protocol does no harm,
+    // because `layerDefaultProtocol` adds Swim below. Other services, such as `PhiDetector`, have no such default.
+    // `Gossip.layer` fails if one of its options asks for a missing service with the value `byo` ("bring your own").
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
       Exclude<Gossip.Requirements<"byo", "byo">, Transport> | PhiDetector | Quorum,
       Gossip.StartError | TransportError | GossipError,
@@ -478,8 +493,9 @@ const makeShutdown = <R, E>(
   { all, get, running }: NodeTable<R>,
   onEnd: (node: Node<R>) => void
 ) => {
-  // The finalizers of ended processes run in separate fibers, because they may need virtual time, which only the caller
-  // can advance.
+  // The finalizers of ended processes run in these separate fibers. A finalizer may sleep, and with a clock such as
+  // `TestClock`, time passes only when the caller advances it. The caller could not do that while it ran the finalizer
+  // itself.
   const closing = new Set<Fiber.Fiber<unknown, unknown>>()
   const addClosing = (fiber: Fiber.Fiber<unknown, unknown>) => {
     closing.add(fiber)
@@ -579,9 +595,8 @@ const makeStart = <R, E>(
       node.info = { ...node.info, address: addresses[0], addresses }
     }
 
-    // The transport, the disk and the store connections live in the scope `socket`, and the layers of the process in
-    // `scope`. A stop closes `scope` first, so that the node can still send while it leaves. A crash closes `socket`
-    // first, so that the finalizers can send and write nothing.
+    // Two scopes are needed, because a stop and a crash close them in opposite orders. `socket` gets the transport, the
+    // disk and the connections to the stores. `scope` gets the layers of the process.
     const socket = yield* Scope.make()
     const scope = yield* Scope.make()
     const notStarted = (cause: unknown) => new SimulationError({ reason: new NotStarted({ name, cause }) })

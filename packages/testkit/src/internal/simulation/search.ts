@@ -1,6 +1,10 @@
 /**
- * Runs a simulation with many seeds and random faults. When a run fails, the search shrinks its schedule: it looks for
- * a simpler list of faults with which the run still fails. An "attempt" is the seed and the faults of one run.
+ * Runs a simulation with many seeds and random faults. An "attempt" is the seed and the faults of one run.
+ *
+ * For each seed, the search generates one schedule (a list of faults and operations), and runs it. At the first run
+ * that fails, the search shrinks the schedule: it keeps the seed, and looks for a simpler schedule that still fails in
+ * the same way. For example, of a crash, a pause and a partition, only the partition may remain. The search then runs
+ * the simplest schedule once more, to record a timeline for the report.
  */
 import * as Arbitrary from "effect/Arbitrary"
 import * as Cause from "effect/Cause"
@@ -26,8 +30,8 @@ const Replay = Schema.fromJsonString(Schema.Struct({
 
 const encodeReplay = Schema.encodeOption(Replay)
 
-// Returns the replay token of an attempt: its seed and faults as JSON. Invalid faults also give a token, but
-// `parseReplay` rejects that token.
+// Returns the replay token of an attempt: its seed and faults as JSON. This function does not fail if the faults are
+// invalid. It returns a token that `parseReplay` will reject.
 export const formatReplay = (attempt: Attempt): string =>
   Option.getOrElse(encodeReplay(attempt), () => JSON.stringify(attempt))
 
@@ -183,7 +187,8 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
 
 /**
  * Returns further schedules to try after shrinking: the empty schedule, only the operations, and only the faults.
- * Shrinking may not reach these, because the generator has a minimum number of faults and of operations.
+ * Shrinking may not reach these, because it never goes below the generator's minimum numbers of faults and of
+ * operations.
  */
 const partsOf = (schedule: Fault.Schedule): ReadonlyArray<Fault.Schedule> => {
   const parts = [schedule.filter(isOperation), schedule.filter((fault) => !isOperation(fault))]

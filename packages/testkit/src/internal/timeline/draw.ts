@@ -726,9 +726,10 @@ const drawActions = (layout: Layout, taken: Array<Box>): Array<Shape> => {
     const limits = new Array<number>(labelRows).fill(right)
     for (const of of groups[lane]!.reverse()) {
       const members = of.map((i) => model.actions[i]!)
-      // Actions that are too close together share one symbol and one label. The group shows a failed action if it has
-      // one, or else an action of the kind `Move` or `Timer`, or else its last action. Those two kinds are preferred
-      // because a commit follows them at once, so they would never be shown as the last action.
+      // Actions that are too close together share one symbol and one label. The group shows, in this order of
+      // preference: a failed action, an action of the kind `Move` or `Timer`, or its last action. Without the second
+      // rule, a `Move` or `Timer` would never be shown, because a commit always follows it at once, and becomes the
+      // last action.
       const { colour: c, glyph: g, text } = members.find(({ colour }) => colour === "violation") ??
         members.find(({ kind }) => kind === "Move" || kind === "Timer") ?? members.at(-1)!
       const at = Math.max(x(members[0]!.at), left)

@@ -1,6 +1,10 @@
 /**
  * Converts the events of a run into the elements of a drawing: lanes for nodes, arrows for messages, and marks for
  * changes.
+ *
+ * An element often combines several events. For example, `n0` sends a datagram at 10 ms, and `n1` receives it at 12 ms.
+ * These two events become one arrow from the lane of `n0` to the lane of `n1`. Elements refer to a lane by its index in
+ * `Model.lanes`.
  */
 import type { Address } from "@effect-gossip/core/Address"
 import * as Wire from "@effect-gossip/core/internal/testing"
@@ -324,7 +328,8 @@ class Builder {
   private cease(lane: number, at: number): void {
     const node = this.lanes[lane]!
     const life = node.lives.at(-1)
-    // End the period of the process. If the process was leaving the cluster, the period ends with its last message.
+    // Record when the process ended. No event reports the end of a process that leaves the cluster, so use the time of
+    // its last message in that case.
     if (life !== undefined && life.to === Infinity) {
       life.to = life.leaves === Infinity ? at : Math.min(at, Math.max(life.leaves, node.active))
     }

@@ -71,7 +71,8 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       Effect.gen(function*() {
         const [end, peer] = yield* connect(fixture)
         const sent = pattern(10_000)
-        // Leave unread bytes at the end that closes. They must not turn the close into a reset.
+        // Leave unread bytes at the side that closes. The transport must still close the connection normally, and not
+        // reset it.
         yield* peer.write(sent)
         yield* end.write(sent)
         yield* how === "its scope" ? end.release : end.write(new CloseEvent())

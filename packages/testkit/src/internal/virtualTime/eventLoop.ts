@@ -3,7 +3,11 @@
  *
  * An "instant" is one point in virtual time. In each instant, the loop first runs all ready tasks, then the timers, and
  * then resumes the fibers that wait for the end of the instant. When nothing is left to do, it advances the time to the
- * next timer.
+ * next timer or waiting fiber.
+ *
+ * For example, a fiber sleeps for 1 s, and a test calls `TestClock.adjust("5 seconds")`. The test now waits for the end
+ * of the instant at 5 s. The loop jumps to 1 s, fires the timer of the sleep, and runs the tasks that result. It then
+ * jumps to 5 s, and resumes the test.
  *
  * Time is counted in whole microseconds since the start. A JavaScript number can represent such times exactly for up to
  * 285 years.
@@ -110,11 +114,14 @@ export class EventLoop implements Scheduler.Scheduler {
   // ---------------------------------------------------------------------------
 
   /**
-   * Runs the loop. Without `done`, time advances only as long as there is a `Waiter`, such as a fiber that has called
-   * `TestClock.adjust`.
+   * Runs the loop in one of two ways:
    *
-   * With `done`, the loop runs until `done` returns true (`Done`), no task and no timer is left (`Idle`), or the next
-   * timer is later than `limit` (`Limit`). An exception in a task ends the loop and fails the waiting fibers.
+   * - With `done`, time advances by itself. The loop ends when `done` returns true (`Done`), when no task and no timer
+   *   is left (`Idle`), or when the next timer is later than `limit` (`Limit`).
+   * - Without `done`, time advances only as long as there is a `Waiter`, such as a fiber that has called
+   *   `TestClock.adjust`.
+   *
+   * In both cases, an exception in a task ends the loop and fails the waiting fibers.
    */
   run(done?: () => boolean, limit: number = Infinity): Stopped {
     if (this.running) throw new Error("virtual time is already running")

@@ -2,9 +2,15 @@
  * Detects calls to APIs of the host (the JavaScript runtime) whose results differ between runs, such as `Date.now` or
  * `Math.random`.
  *
- * During a run in virtual time these functions throw. The run fails at the first such call, even if the program catches
- * the exception. Replacing global functions is safe, because a run is synchronous and no other code can execute until
- * it ends. Calls from the host's own modules are allowed. For example, `console.log` calls `process.nextTick`.
+ * During a run in virtual time, a wrapper replaces each of these global functions. The replacement affects no other
+ * code, because a run is synchronous. When a wrapper is called, it reads the stack trace to find its caller:
+ *
+ * - If the caller is one of the host's own modules, the original function runs. For example, `console.log` calls
+ *   `process.nextTick`.
+ * - If the call is one of a few known, harmless calls inside Effect, it is allowed. `Math.random` then returns a number
+ *   from a seeded generator, so that the number is the same in every run.
+ * - Any other call throws. For example, a program that calls `Date.now()` gets an error that recommends
+ *   `Clock.currentTimeMillis`. The run fails even if the program catches this error.
  *
  * Some calls cannot be detected: functions that the program saved before the run (`const now = Date.now`), modules such
  * as `node:crypto`, and `await`. Code after an `await` does not run before the end of the run.
@@ -66,9 +72,9 @@ export class HostGuard {
   readonly toError: ((call: HostCall) => Error) | undefined
   private readonly random: Random.Random
   /**
-   * A separate random stream for the hashes that Effect assigns to objects. Effect caches these hashes beyond the end
-   * of a run, so a second run draws fewer of them. If the hashes came from `random`, its other numbers would then
-   * differ between the two runs.
+   * The generator for the random hashes that Effect assigns to objects. Effect caches these hashes beyond the end of a
+   * run, so a repetition of the run draws fewer of them. If the hashes came from `random`, the repetition would be at a
+   * different position in that generator, and would get different numbers from it.
    */
   private readonly hashes: Random.Random
 
@@ -87,8 +93,8 @@ export class HostGuard {
     if (this.toError === undefined) return undefined
     if (api === "Promise.prototype.then" && isRunSync()) return undefined
     const limit = traces.stackTraceLimit
-    // The stack trace decides whether the call is allowed. For `Math.random`, capture the whole stack: Effect may call
-    // it while hashing a nested value, and the caller that matters is then many frames away.
+    // The stack trace decides whether the call is allowed. For `Math.random`, capture the whole stack. Effect may call
+    // it while hashing a deeply nested value, and the function that has asked for the hash is then many frames away.
     traces.stackTraceLimit = api === "Math.random" ? Infinity : 50
     try {
       const [caller = "", ...callers] = callersOf(new Error())
@@ -97,9 +103,9 @@ export class HostGuard {
       // call, and answer it from a seeded stream.
       if (api === "Math.random" && isSnowflake.test(caller)) return this.random.nextDoubleUnsafe()
       if (api === "Math.random" && isHash.test(caller)) {
-        // Effect assigns a random hash to functions and to other values without a hash of their own. Such a hash is
-        // harmless in an equality check, and in a collection that keeps the order of insertion. In these cases, allow
-        // the call, and answer it from a seeded stream, so that the hash is the same in every run.
+        // Effect assigns a random hash to functions and to other values without a hash of their own. Allow this only
+        // where the hash does not decide any order: in an equality check, or in a collection that keeps the order of
+        // insertion. Take the hash from a seeded generator, so that it is the same in every run.
         if (callers.some((line) => isOrderless.test(line))) return this.hashes.nextDoubleUnsafe()
         api = "Math.random, for the Hash of a value without a hash of its own, which decides the order of a HashMap"
         instead = "keys that implement Hash, or a Map"

@@ -1,10 +1,13 @@
 /**
- * Clock and scheduler of one simulated node.
+ * Clock and scheduler of one simulated node. They wrap the clock and the scheduler of the simulation, and add three
+ * kinds of faults:
  *
- * The node's clock and scheduler wrap the clock and the scheduler of the simulation, and add faults: clocks that jump
- * or drift, pauses, and a slow processor. During a pause, no timer and no task of the node runs. After the pause, the
- * timers that have expired run first, and then the received messages. A real event loop behaves the same way after a
- * pause.
+ * - The node's clocks are wrong. The wall clock can jump, and both the wall clock and the monotonic clock can run too
+ *   fast or too slow.
+ * - The node is paused, so none of its timers and tasks run. After the pause, the timers that have expired run first,
+ *   and then the other tasks, such as those that handle received messages. A real event loop does the same.
+ * - The processor is slow. Each step of a fiber (one operation of the Effect runtime) then costs virtual time. For
+ *   example, at 0.1 ms per step, a task with 50 steps delays the node's next task by 5 ms.
  */
 import type * as Clock from "effect/Clock"
 import * as Duration from "effect/Duration"
@@ -79,10 +82,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     this.rate = rate
   }
 
-  /**
-   * Sets the duration of one step of a fiber (one operation of the Effect runtime), in milliseconds. With 0, steps take
-   * no time.
-   */
+  /** Sets the duration of one step of a fiber, in milliseconds. With 0, steps take no time. */
   setStepTime(millis: number): void {
     this.stepTime = millis
   }

@@ -1,9 +1,11 @@
 /**
  * The pending timers of virtual time, in a heap. Timers for the same time fire in the order in which they were set.
  *
- * The times are stored in typed arrays, so that comparing them does not require reading the timer objects. A cancelled
- * timer stays in the heap until it would fire, or until half of the heap is cancelled. In the second case, one pass
- * removes all cancelled timers, so cancelling takes constant time on average.
+ * The times are stored in typed arrays, so that comparing them does not require reading the timer objects.
+ *
+ * Cancelling a timer only marks it. A marked timer is removed when it reaches the top of the heap. In addition, once
+ * more than half of the timers in a large heap are marked, one pass removes them all. Cancelling thus takes constant
+ * time on average.
  */
 import * as Effect from "effect/Effect"
 import * as Effectable from "effect/Effectable"

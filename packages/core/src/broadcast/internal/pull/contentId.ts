@@ -1,8 +1,8 @@
 /**
  * Calculates the ids of rumors that have large payloads.
  *
- * The id of a large rumor is a hash of its content. A node receives a large payload in pieces, possibly from several
- * peers. The id shows whether one of the pieces was wrong.
+ * If a payload exceeds `maxStreamedSize` (60 KiB), the id of its rumor is a hash of the content. A node may receive
+ * such a payload in pieces, and from several peers. The id shows whether one of the pieces was wrong.
  */
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Hex from "effect/encoding/Hex"

@@ -1,7 +1,7 @@
 /**
- * The default broadcast strategy (see `DirectMailWithRepair.ts`). The _origin_, which has published a rumor, pushes the
- * payload to all nodes. Later, each node _announces_ the id to a few peers (lazy push), so that a node that has missed
- * the rumor can request it.
+ * The default broadcast strategy (see `DirectMailWithRepair.ts`). The node that publishes a rumor is its _origin_. In a
+ * small cluster, the origin pushes the payload to every other node. Later, each node _announces_ the id to a few peers
+ * (lazy push), so that a node that has missed the rumor can request it.
  *
  * ```text
  * origin               node a              node b
@@ -12,9 +12,10 @@
  *                        Rumor        ->
  * ```
  *
- * In a cluster with more than `fanOut` other nodes, the origin divides them into groups, and pushes the rumor to the
+ * If there are more than `fanOut` other nodes, the origin divides them into groups, and pushes the rumor only to the
  * first node of each group. The field `counter` of the message tells that node to how many further nodes it must
- * forward the rumor.
+ * forward the rumor. For example, with `fanOut` = 3 and the nodes a to j, the origin a pushes to b, e and h, each with
+ * `counter` = 2. Then b forwards the rumor to c and d.
  *
  * If the nodes have zones, the origin pushes the rumor to one node in each other zone, the _gateway_, which forwards it
  * within that zone. A second node there, the _backup_, later gets an announcement (see `zones.ts`).
@@ -82,8 +83,8 @@ interface WaitingRumor {
   /** Number of peers to which this node announces the rumor. */
   readonly peers: number
   /**
-   * Whether this node has already announced the rumor when it arrived. If so, only the `backups` still need an
-   * announcement.
+   * Whether this node announced the rumor immediately on arrival, instead of pushing it. If so, only the `backups`
+   * still need an announcement.
    */
   readonly isLazy: boolean
   /** Whether the peers for the announcement are chosen within the zone of this node. */
@@ -130,9 +131,11 @@ class DirectMailWithRepair implements StrategyInstance {
   }
 
   /**
-   * Sends a rumor that this node has published to the gateway of each other zone, and pushes it within this node's
-   * zone. If a gateway lags behind, the next node of that zone that keeps up replaces it. Members without a zone get
-   * the rumor directly. If `isLazy` is true, the function only announces the rumor to the gateways.
+   * Pushes a rumor that this node has published to the gateway of each other zone, and to the nodes of its own zone. If
+   * a gateway lags behind, the next node of its zone that keeps up replaces it. The members that have no zone need no
+   * gateway: this node pushes to them as it does within its own zone.
+   *
+   * If `isLazy` is true, the function pushes nothing, and only announces the rumor to the gateways
    */
   #sendToZones(rumor: Rumor, isLazy: boolean): void {
     const { remoteZones, localZone } = this.#host.members

@@ -2,9 +2,12 @@
  * Decides what the node that holds the lease of a scheduled job does next. The decision depends on the job's record in
  * the lease store, which `lastRun.ts` defines. This module has no I/O.
  *
- * A run is the work for one scheduled time. An attempt is one execution of a run. If an attempt does not finish, for
- * example because its process crashes, the next holder pauses and then makes another attempt. After `maxAttempts`
- * attempts, it skips the run.
+ * A run is the work for one scheduled time. An attempt is one execution of a run. The holder records the start of each
+ * attempt, so the next holder can see that an attempt has not finished.
+ *
+ * For example, a nightly job crashes its process at 03:00. The next holder finds the unfinished attempt, pauses for 2
+ * s, and makes a second attempt. After another crash, the pause is 8 s. When `maxAttempts` attempts have not finished,
+ * the job skips this run, and waits for the next night.
  */
 import * as Cron from "effect/Cron"
 import * as DateTime from "effect/DateTime"
@@ -13,8 +16,8 @@ import { fnv1a } from "../../../internal/hash.ts"
 import { type Attempts, type LastRun, nextRecord, stepOf } from "./lastRun.ts"
 
 /**
- * How far a recorded run may be ahead of the wall clock, in milliseconds. A time that is further ahead is assumed to
- * come from a wrong clock.
+ * How far the time in a record may be ahead of this node's wall clock, in milliseconds. A time that is further ahead is
+ * assumed to come from a wrong clock.
  */
 const maxAhead = 60_000
 
@@ -46,7 +49,10 @@ export interface Attempt {
   readonly time: number
   readonly started: LastRun
   readonly finished: LastRun
-  /** The record that cancels the attempt, so that it does not count towards `maxAttempts`. The run is still due. */
+  /**
+   * The record to write if the holder stops the attempt on purpose, for example at a shutdown. Such an attempt does not
+   * count towards `maxAttempts`, and the run is still due.
+   */
   readonly withdrawn: LastRun
 }
 
@@ -69,8 +75,9 @@ export class CronJob {
   }
 
   /**
-   * Returns the number of unfinished attempts in a row if it has reached `maxAttempts`, and otherwise `undefined`. The
-   * latest attempt does not count while it may still be running.
+   * Returns the number of unfinished attempts in a row, or `undefined` if that number is below `maxAttempts`. The
+   * latest attempt may still be running, so it counts only after a holder has found it unfinished and has set
+   * `pausedUntil`.
    */
   excessAttempts(last: LastRun | undefined): number | undefined {
     if (last?.attempts === undefined) return undefined
@@ -96,9 +103,9 @@ export class CronJob {
       return { _tag: "Record", record: continueFrom(Math.max(last.time, now)) }
     }
     if (attempts !== undefined) {
-      // An attempt has not finished, so pause. The end of the pause is stored in the record, so that a restart neither
-      // ends nor extends it. If the stored end is more than a whole pause away, it comes from a wrong clock, and is
-      // replaced.
+      // An attempt has not finished, so pause before the next one. Store the end of the pause in the record, so that
+      // the pause keeps its length if the process restarts. A stored end that is more than a whole pause away comes
+      // from a wrong clock, so replace it.
       const pausedUntil = Math.max(0, Math.ceil(now + pauseAfter(attempts.inRow)))
       const record = { ...last, attempts: { ...attempts, step, pausedUntil } }
       if (attempts.pausedUntil === undefined) return { _tag: "Record", record, warning: this.#describe(attempts) }

@@ -2,8 +2,12 @@
  * The record that the lease store keeps for each scheduled job. When another node gets the job's lease, it continues
  * from this record.
  *
- * A run is the work for one scheduled time. An attempt is one execution of a run. Of two records, the newer one wins:
- * `isNewer` compares the `version`, then the `time`, and then the `step` of the attempts.
+ * A run is the work for one scheduled time. An attempt is one execution of a run. If an attempt does not finish, for
+ * example because its process crashes, the run gets another attempt. After too many unfinished attempts, the job gives
+ * up that run, and waits for the next scheduled time.
+ *
+ * Two nodes can write the record at about the same time, for example a former holder of the lease and the new one. The
+ * newer record then wins: `isNewer` compares the `version`, then the `time`, and then the `step` of the attempts.
  */
 import * as Schema from "effect/Schema"
 import { Incarnation, Uint32 } from "../../../internal/fields.ts"
@@ -23,7 +27,10 @@ export const Attempts = Schema.Struct({
   time: Incarnation,
   /** The number of attempts of that run. */
   ofRun: Uint32,
-  /** The number of attempts since the last finished run. It includes the attempts of skipped runs. */
+  /**
+   * The number of attempts since the last finished run, summed over all runs. For example, if the job has given up one
+   * run after 3 attempts, and has then started the next run, `inRow` is 4 and `ofRun` is 1.
+   */
   inRow: Uint32,
   /**
    * The end of the pause before the next attempt, as Unix time in milliseconds. It is absent until a holder knows that
@@ -36,8 +43,8 @@ export type Attempts = typeof Attempts.Type
 
 export const LastRun = Schema.Struct({
   /**
-   * Grows with each change of `time`, even if `time` decreases. So a holder can replace a time that a wrong clock has
-   * put in the future.
+   * Grows with each change of `time`, even if `time` decreases. If a wrong clock has put `time` in the future, a record
+   * with the corrected, earlier time therefore still counts as newer.
    */
   version: Uint32,
   /** No run is due at or before this Unix time, in milliseconds. */

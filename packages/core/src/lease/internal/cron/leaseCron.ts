@@ -56,9 +56,10 @@ export const make = Effect.fnUntraced(function*(
    */
   const atStop = new Map<string, LastRun>()
   /**
-   * Writes the record from `atStop`. It writes nothing if this node has lost the lease, so the attempt then counts as
-   * unfinished. This is intended: the attempt may have caused the loss, for example by blocking the event loop, even if
-   * the process is now stopped in an orderly way.
+   * Writes the record from `atStop` when a job is stopped.
+   *
+   * If this node has already lost the lease, the function writes nothing, so the attempt counts as unfinished. The
+   * reason is that the attempt itself may have caused the loss, for example by blocking the event loop.
    */
   const recordStop = (name: string) =>
     Effect.suspend(() => {
@@ -98,8 +99,9 @@ export const make = Effect.fnUntraced(function*(
       const withdraw = Effect.sync(() => lastRuns.record(name, withdrawn))
       yield* Effect.onError(save(started), () => withdraw)
       if (last === started && holds(name)) {
-        // Record the end of the run in `onExit`, where no interruption can prevent it. A run that has blocked the event
-        // loop can finish just before it is interrupted for the loss of its lease.
+        // Record the end of the run in `onExit`, where no interruption can prevent it. For example, a run blocks the
+        // event loop until the lease has expired, and then finishes. The loss of the lease interrupts this fiber right
+        // afterwards, and without the record the next holder would repeat the finished run.
         yield* Effect.onExit(run({ scheduledAt: DateTime.makeUnsafe(time), token }), (exit) =>
           Effect.sync(() => {
             if (Exit.isFailure(exit)) return
@@ -113,8 +115,8 @@ export const make = Effect.fnUntraced(function*(
 
     // Write the first record, in case the job is new.
     yield* save(last)
-    // Check the lease before each step. After the process was paused, this fiber can wake before the fiber that would
-    // interrupt it for the loss of the lease.
+    // Check the lease before each step. The loss of the lease also interrupts this fiber, but that can come too late:
+    // after the process was frozen, this fiber can wake before the fiber that watches the lease.
     while (holds(name)) {
       const step = job.next(last, yield* Clock.currentTimeMillis, token)
       if (step._tag === "Wait") yield* Effect.sleep(Math.min(Math.ceil(step.millis), maxSleep))

@@ -2,10 +2,13 @@
  * Decides from the answers of other nodes whether a starting node may use its lease store. A rival is a node that uses
  * another store. Two rivals must not both be active, because each store could grant the same lease.
  *
- * Each node publishes its state: `Checking`, `Waiting` or `Active`. It publishes `Checking` before it asks the others.
- * So if two starting rivals ask each other, at least one of them sees the other. A node that sees a starting rival
- * compares the text `<store> <address>` of both nodes. The one that sorts later yields by publishing `Waiting`, and the
- * other one stays `Checking` and asks again. This is Burns's algorithm for mutual exclusion.
+ * Each node publishes its state: `Checking`, `Waiting` or `Active`. In a "check", a node asks the others for their
+ * stores and states. If it finds an active rival, it publishes `Waiting`, and checks again later.
+ *
+ * Two rivals can also start at the same time. Each publishes `Checking` before it asks, so at least one of them sees
+ * the other. A node that sees a `Checking` rival compares the text `<store> <address>` of both nodes. If its own text
+ * sorts later, it yields by publishing `Waiting`. Otherwise it stays `Checking` and asks again, until the rival has
+ * yielded or is active. This is Burns's algorithm for mutual exclusion.
  */
 import type { Address } from "../../../Address.ts"
 import type { Answer } from "../../../node/kernel.ts"

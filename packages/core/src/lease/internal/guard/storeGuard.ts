@@ -16,8 +16,9 @@
  * `rivals.ts` has the rules.
  *
  * The first check can miss a rival, for example if a DNS lookup fails or this node is the only seed. So an active node
- * continues to check. If it finds an older rival (one that has been active for longer), the node yields: it stops
- * taking and extending leases.
+ * continues to check. If it then finds an active rival, the result depends on how long each of them has been active. A
+ * node that has only just become active (see `yieldWindow`) yields to an older rival: it stops taking and extending
+ * leases. In all other cases, the node keeps its leases and logs a warning.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -40,9 +41,9 @@ const minInterval = 50
 const maxInterval = 1000
 
 /**
- * A node yields to an older rival only during this many milliseconds after it became active, or during two lease
- * durations if that is longer. Later it only logs a warning, so that one misconfigured process cannot stop a running
- * cluster.
+ * For this many milliseconds after it became active, a node yields to an older rival. If two lease durations are
+ * longer, that time applies instead. Afterwards the node only logs a warning, so that one misconfigured process cannot
+ * stop a running cluster.
  */
 const yieldWindow = 60_000
 
@@ -63,7 +64,8 @@ const collectClaims = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>
     )
   const askAll = (addresses: ReadonlyArray<Address>) => {
     const others = [...new Set(addresses)].filter((address) => address !== node.address && !answers.has(address))
-    // Stop at the first active node, because that node has already made this check itself.
+    // Stop asking at the first active node. That node has already checked the others, so it is enough to compare this
+    // node's store with its store.
     return askInWaves(others, ask, isActive)
   }
   const hasActive = () => [...answers.values()].some(isActive)
@@ -89,7 +91,8 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   const mustAnswer = (address: Address) => !hasActive && node.members.hasAddress(address)
   const obstacle = rivals.evaluate(answers, mustAnswer)
   if (obstacle !== undefined || hasActive || hadJoined) return obstacle
-  // This node has not joined yet. If the answers show that there is a cluster to join, wait for the join.
+  // This node has not joined yet, so it may not know all nodes that could be rivals. If the answers show that there is
+  // a cluster to join, stay inactive until the join.
   const isOutside = [...answers.values()].some((answer) =>
     answer._tag === "Refused" ? answer.isReady : answer._tag === "Accepted" && answer.id !== node.id && !hadMembers
   )
@@ -123,7 +126,7 @@ const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number
 
 const notJoined: Obstacle = { state: "Waiting", reason: "this node has not joined the cluster yet" }
 
-/** Returns a client that takes and extends leases only while no rival is known. */
+/** Wraps a client, so that it takes and extends leases only while this node is `Active`. */
 export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: number) {
   const node = yield* Kernel
   const clock = yield* Clock.Clock

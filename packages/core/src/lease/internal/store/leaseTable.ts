@@ -14,7 +14,7 @@ export const tableKey = "leases"
 export const LeaseName = ClusterName
 
 export const LeaseTable = Schema.Struct({
-  /** The random id of the store. */
+  /** A random id that identifies the store. Nodes compare it to check that they all use the same store. */
   id: Schema.String.check(Schema.isBetweenLength(1, 32)),
   /** The highest fencing token so far. */
   token: Incarnation,

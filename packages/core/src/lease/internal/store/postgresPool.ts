@@ -7,6 +7,10 @@
  * - It watches each statement for a read-only error, a connection error or a long delay.
  * - After such a sign, it runs an inspection: it asks each idle connection which server it leads to.
  *
+ * For example, server A stops answering, and its standby B becomes the primary. A statement to A gets no answer within
+ * `probeTimeout`, so an inspection starts. It evicts the idle connections to A, and opens a new connection, which leads
+ * to B. The module now knows that there was a failover, and aborts the statements that still wait for A.
+ *
  * A `SqlClient` has no method that evicts a connection. But the driver closes a connection that returns to the pool
  * with an open transaction. So this module evicts a connection by sending `BEGIN`, and then releasing it.
  */
@@ -61,7 +65,10 @@ interface Pending {
 /** How long the driver gets to cancel a statement before its connection closes, in milliseconds. */
 const cancelTimeout = 250
 
-/** For this many milliseconds after a failover, the former server does not count as the primary. */
+/**
+ * For this many milliseconds after a failover, connections to the former primary are refused, even if that server still
+ * claims to accept writes.
+ */
 const failoverWindow = 30_000
 
 /**
@@ -103,8 +110,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
   let formerServer: string | undefined
   let changedAt = -Infinity
   /**
-   * Whether `time` is earlier than 30 s after the last failover. A time before the failover counts too. The result is
-   * false if there was no failover.
+   * Whether a connection that is taken from the pool at `time` may lead to the former server. This holds for any time
+   * before the last failover, and for the 30 s after it. The result is false if there was no failover.
    */
   const followsFailover = (time: number) => time < changedAt + failoverWindow
 
@@ -164,8 +171,9 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
     yield* Effect.addFinalizer(() => end)
     const connection = yield* Scope.provide(sql.reserve, reservation)
     const checkout: Checkout = { since: now(), state: "Usable" }
-    // Evict the connection in a separate fiber, so that an interrupted caller does not have to wait. The connection
-    // must stay open for a moment, because the server would otherwise never get the cancellation of its statement.
+    // Evict the connection in a separate fiber, so that an interrupted caller does not have to wait for `discard`. That
+    // wait cannot be skipped: if the connection closed at once, the server would never get the request to cancel the
+    // interrupted statement.
     const close = Effect.flatMap(
       Effect.forkDetach(Effect.ensuring(discard(connection), release), { startImmediately: true }),
       (fiber) => Effect.interruptible(Fiber.join(fiber))
@@ -188,8 +196,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
     const checkout = checkouts.get(connection)!
     const [found, readOnly] = (yield* connection.executeValuesUnprepared(describeServer, []))[0]!
     if (readOnly === "on") return false
-    // Refuse the former primary, although it is not read-only. If that server still runs, it answers reads. But its
-    // commits hang, because they wait for the standby, which has become the new primary.
+    // Refuse the former primary, even if it does not report that it is read-only. Its commits would hang, because each
+    // one waits for a confirmation from the standby, and that standby has become the new primary.
     if (found === formerServer && followsFailover(now())) {
       checkout.state = "Lost"
       needsInspection = true

@@ -2,8 +2,12 @@
  * Tracks the leases of one process, as a state machine without I/O.
  *
  * The process has a session: a record in the lease store that it must renew within each `duration`. Another record, the
- * table, lists the leases of each session. The process holds a lease if the store has confirmed the table write that
- * took the lease, and the session has not expired since.
+ * table, lists the leases of each session. The process gets a lease when the store confirms a table that lists it. It
+ * keeps the lease while two things happen in time: the store confirms renewals of the session, and the user of the
+ * lease calls `refresh`.
+ *
+ * For example, `duration` is 3 s, and the last confirmed renewal was sent at second 10. All leases then end at second
+ * 13 at the latest. A lease that was last refreshed at second 9 already ends at second 12.
  *
  * A table write has two steps. `plan` calculates the new table, and `confirm` applies the result after the store has
  * accepted it. Each write replaces all entries of this session with the local state. So if the outcome of one write is
@@ -22,9 +26,9 @@ export interface Holding {
   /** The time at which the lease ends, in milliseconds on the node's monotonic clock. */
   readonly expiresAt: number
   /**
-   * The end of the lease as Unix time in milliseconds. The lease ends as soon as either clock reaches its limit. The
-   * wall clock is needed because some systems stop the monotonic clock while the computer is suspended, whereas they
-   * correct the wall clock on wake-up.
+   * A second end of the lease, as Unix time in milliseconds. The lease ends at `expiresAt` or at this time, whichever
+   * comes first. Some systems stop the monotonic clock while the computer is suspended, so after a wake-up only the
+   * wall clock shows that the lease has ended.
    */
   readonly expiresAtUnix: number
 }
@@ -96,7 +100,8 @@ export class SessionLeases {
     if (at === undefined || now.monotonic >= at.monotonic + duration) return late
     if (now.unix < at.unix + duration) return undefined
     const step = Math.round(now.unix - at.unix - (now.monotonic - at.monotonic))
-    // A difference of up to 1 ms is no jump, because the wall clock counts only whole milliseconds.
+    // `step` is how much further the wall clock has advanced than the monotonic clock. Up to 1 ms is only a rounding
+    // error, because the wall clock counts whole milliseconds.
     return step <= 1 ? late : `the wall clock has jumped ahead by ${step} ms, or the computer was suspended`
   }
 

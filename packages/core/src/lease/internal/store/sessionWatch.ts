@@ -15,15 +15,17 @@ interface Watched {
   readonly key: string
   readonly version: string
   readonly duration: number
-  /** The time by which the owner has certainly lost its leases, unless it has renewed the session in the meantime. */
+  /**
+   * The time by which the process of this session has certainly lost its leases, unless it renews the session before.
+   */
   readonly expiresAt: number
 }
 
 export class SessionWatch {
   #sessions = new Map<string, Watched>()
   /**
-   * The last time at which this process saw a renewal with `isStarving`. With this flag, a process that keeps losing
-   * write conflicts asks the others to pause.
+   * The last time at which this process saw a renewed session with the flag `isStarving`. A process sets that flag if
+   * its writes to the lease table keep losing against other writes. The flag asks the other processes to pause.
    */
   starvingAt = -Infinity
 

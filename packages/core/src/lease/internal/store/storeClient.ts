@@ -15,8 +15,12 @@
  *                                         <-   written, or a conflict, after which the round lists again
  * ```
  *
- * One fiber renews the session. A second one runs the rounds. A round reads the table, and writes all pending changes
- * of this process, so concurrent calls share one write. A third one reports expired leases.
+ * Three fibers do the work. The first renews the session. The second runs "rounds": a round reads the table, and writes
+ * all pending changes of this process, so concurrent calls share one write. The third reports expired leases.
+ *
+ * For example, leases last 3 s, and process A crashes while process B waits for one of its leases. B runs a round about
+ * every 300 ms. When B has seen the same version of A's session for 3.3 s, it deletes that session, and writes a table
+ * in which it holds the lease itself.
  */
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
@@ -46,8 +50,8 @@ const timesOf = (duration: number) => ({
   /** The time between two renewals of the session. */
   renewal: duration / 5,
   /**
-   * The longest pause between two rounds. It adds to the failover time. A process starts to count down a session only
-   * when it sees the last renewal, which can be this long after that renewal.
+   * The longest pause between two rounds. It adds to the failover time, because this process measures the age of
+   * another session from the round in which it first sees that session's last renewal.
    */
   poll: duration / 10,
   /** The time between two attempts after a failure of the store. */
@@ -58,15 +62,15 @@ const timesOf = (duration: number) => ({
    */
   timeout: duration / 2,
   /**
-   * The shortest timeout for a renewal that follows a failed one. It is short enough to leave time for a third attempt
-   * before the session expires.
+   * After a failed renewal, the next one can get a shorter timeout, so that a third attempt is possible before the
+   * session expires. This is the lower limit of that timeout.
    */
   minRetryTimeout: duration / 6,
   /** How long a caller waits for a round. It is long, because each conflict costs several calls of a slow store. */
   round: 10 * duration,
   /**
-   * How long a process pauses after it has seen a renewal of a starving process. The pause is shorter than `renewal`,
-   * so that a starving process cannot block the others completely.
+   * How long this process delays its rounds after it has seen the flag `isStarving` in a renewed session. Each renewal
+   * with the flag starts a new pause. The pause is shorter than `renewal`, so that some time without a pause remains.
    */
   pause: duration / 7,
   /** The operation `holders` answers from the last known table only if that table is younger than this. */
@@ -108,8 +112,8 @@ export const make = Effect.fnUntraced(function*(
   let latency = 0
   /**
    * Returns the timeout for the next renewal. If the last one has failed and the session is about to expire, the
-   * timeout is shorter, to leave time for another attempt. It allows for twice the `latency`, because a timeout below
-   * the latency would make every attempt fail.
+   * timeout is shortened, to leave time for another attempt. It is not shortened below twice the `latency`, because a
+   * slow store could otherwise never answer in time.
    */
   const renewalTimeout = () => {
     const left = leases.timeLeft
@@ -256,9 +260,9 @@ export const make = Effect.fnUntraced(function*(
     release: (names: ReadonlyArray<string>) =>
       Effect.suspend(() => leases.release(names) ? Effect.asVoid(round(times.timeout)) : Effect.void),
     holders: Effect.fnUntraced(function*(prefix: string) {
-      // If the known table is too old, wait for a new one, unless the store has failed. A working store needs up to
-      // three calls to deliver the next table, so it counts as failed once the known table is older than three
-      // timeouts.
+      // If the known table is too old, wait for a new one, provided that the store still works. The store counts as
+      // broken if the last round has failed, or if the known table is older than three timeouts. The limit is three
+      // timeouts because a working store needs up to three calls to deliver the next table.
       const isOnItsWay = !hasRoundFailed && (latest === undefined || now() - latest.at < 3 * times.timeout)
       if (recentTable() === undefined && isOnItsWay) yield* Effect.timeoutOption(hasNews.await, duration)
       const recent = recentTable()

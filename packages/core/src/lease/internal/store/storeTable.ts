@@ -1,6 +1,13 @@
 /**
- * Reads and writes the lease table, which is the record that says which session holds which leases. A session is a
- * record that a running process renews regularly. This module also deletes the sessions that have expired.
+ * Reads and writes the lease table, which is the record that says which session holds which leases, and which sessions
+ * wait for one (the "waiters"). A session is a record that a running process renews regularly.
+ *
+ * This module also frees the leases of crashed processes. For example, process A holds a lease and crashes. Process B
+ * sees that the session of A no longer changes. When that session has expired, B deletes it, and then writes a table
+ * without the entries of A. In the same write, B can take the lease.
+ *
+ * The table has a random id, which identifies the store. Nodes compare their ids to check that they all use the same
+ * store.
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
@@ -15,8 +22,8 @@ import { SessionWatch } from "./sessionWatch.ts"
 import { randomId } from "./storeSession.ts"
 
 /**
- * Above this size in bytes, the table takes no new entries. The remaining 10,000 bytes are a reserve, because the
- * numbers in the existing entries can get more digits.
+ * Above this size in bytes, the table takes no new entries. The limit is 10,000 bytes below the maximum size of a
+ * record, because the numbers in the existing entries can still get more digits.
  */
 const maxTableSize = maxValueSize - 10_000
 
@@ -37,8 +44,8 @@ export const make = Effect.fnUntraced(
     let known = { value: "", table: Table.emptyTable(yield* randomId) }
 
     const decode = Effect.fnUntraced(function*(entry: Entry | undefined) {
-      // If the table is missing, start from the last known one, without its holders and waiters. So a table that
-      // somebody has deleted keeps its id and its highest fencing token.
+      // If the table is missing, start from the last known one, without its holders and waiters. If somebody has
+      // deleted the table, the store thus keeps its id, and its fencing tokens continue to grow.
       if (entry === undefined) return { ...known.table, holders: [], waiters: [] }
       if (entry.value === known.value) return known.table
       const result = Table.decodeTable(entry.value)
@@ -58,7 +65,8 @@ export const make = Effect.fnUntraced(
       const expired = watch.expired(now())
       const keysOf = (sessions: typeof expired) => new Set(sessions.map(({ key }) => key))
       // Call `onTable` only if the table exists in the store. Until then, each process has its own random id for the
-      // table, and the first write decides which id stays.
+      // table, and the first write decides which id stays. If processes reported their own ids, they would seem to use
+      // different stores.
       if (entries.some(({ key }) => key === Table.tableKey)) {
         yield* onTable(Table.withoutSessions(table, keysOf(expired)))
       }

@@ -290,16 +290,18 @@ export class BusMachine extends BaseMachine {
   }
 
   /**
-   * Finds the sender of a message. Returns the sender if it is a live member in its current incarnation.
+   * Returns the table entry of a message's sender, if the sender is a live member in its current incarnation. The other
+   * cases return undefined:
    *
-   * A sender that is not a member must first complete a handshake. If the sender does not know its own latest state,
-   * this node sends it that state. The sender can then refute its death, or choose a higher incarnation.
+   * - The sender is not a member. This node starts a handshake: it pings the sender, and adds it after the answer.
+   * - The sender does not know its own latest state, for example that it was declared dead. This node sends it that
+   *   state, so that the sender can refute its death, or choose a higher incarnation.
    */
   #identify(sender: typeof Alive.Type, from: Address): Entry | undefined {
     const { self, table } = this.state
     const entry = table.get(keyOf(sender))
-    // A member that is FAIL and returns with a higher incarnation must also complete a handshake, by answering a ping.
-    // Otherwise a node that can send but not receive would keep alternating between alive and FAIL.
+    // A member that is FAIL and returns with a higher incarnation must answer a ping first, like a new one. Otherwise a
+    // node that can send but not receive would keep alternating between alive and FAIL.
     const isBack = entry?.state.status === "Dead" && sender.incarnation > entry.state.incarnation
     if (entry === undefined || isBack) {
       this.#handshakes.start(sender)
@@ -330,8 +332,8 @@ export class BusMachine extends BaseMachine {
   }
 
   /**
-   * If no seed has answered, sends a MEET to a random member, whose answer lists all members and thus the voters. This
-   * node can know members although no seed has answered, because they may have contacted it first.
+   * Fetches the member table, and thus the voters, by sending a MEET to a random member. This is necessary only while
+   * no seed has answered. Even then this node can know some members, because they may have contacted it first.
    */
   #askForVoters(): void {
     const { now } = this.state
@@ -392,10 +394,10 @@ export class BusMachine extends BaseMachine {
   /**
    * Merges the table of another node, with two special rules:
    *
-   * - This node ignores a reported death if it considers the member live, because the report may come from the other
-   *   side of a partition.
-   * - An unknown member that does not answer the other node is added only if this node is joining, because a joining
-   *   node must know all voters. This node then marks the member as locally suspected, as the other node has done.
+   * - If the other node lists a member as dead, and this node lists it as live, the member stays live. The other node
+   *   may have been on the other side of a partition.
+   * - If a member is unknown to this node, and is PFAIL at the other node, it is skipped unless this node is joining. A
+   *   joining node must know all voters, so it adds the member, and marks it as locally suspected.
    */
   #receiveTable(updates: ReadonlyArray<MemberUpdate>, isJoining: boolean): void {
     const { rules, state: { self, table } } = this

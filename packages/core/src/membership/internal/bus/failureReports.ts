@@ -83,9 +83,10 @@ export class FailureReports {
     for (const [by, report] of this.#reports.get(subject) ?? []) {
       // ignore a report about an earlier incarnation, because it is outdated
       if (!this.#isValid(by, report) || report.incarnation < subject.state.incarnation) continue
-      // Ignore a reporter that has itself been late with its answers within the last `nodeTimeout`. When a partition
-      // heals, all sides still report each other as PFAIL, and together these reports could be a majority against a
-      // running member. While the reports are ignored, this node has time to ping the reported member again.
+      // Ignore a reporter that has itself answered late within the last `nodeTimeout`, because it may just have
+      // returned from a partition. Right after a partition, all sides still report each other as PFAIL, and these
+      // outdated reports could add up to a majority against a running member. Ignoring them gives this node time to
+      // ping that member again.
       if (!this.#pinging.isSteady(by)) continue
       voters.add(by.state.id)
       incarnation = Math.max(incarnation, report.incarnation)

@@ -2,16 +2,16 @@
  * Pings members, and marks a member as PFAIL (possibly failed) if it does not answer within `nodeTimeout`, as Redis's
  * `clusterCron` does.
  *
- * A member counts as reachable only if it answers this node's pings. Other datagrams are no proof: they can be forged,
- * or come from a member that can send but not receive.
+ * For example, with a `nodeTimeout` of 15 s, this node pings n2, gets no answer, and repeats the ping about every 2 s.
+ * After 7.5 s, n2 is "late", and this node also pings it over a connection, in case only datagrams are blocked. After
+ * 15 s, n2 is PFAIL, and this node says so in its pings to other members.
  *
- * After half of `nodeTimeout`, this node repeats the ping over a connection. So blocked datagrams alone do not make a
- * member PFAIL.
+ * Only an answer to a ping, or a new incarnation of n2, stops this timeout. Other datagrams from n2 prove nothing: they
+ * can be forged, or n2 may be able to send but not to receive.
  *
- * Pings also introduce new members, because each ping has gossip sections that describe other members. When a new
- * member has answered, this node describes it in pings to a few random members. These members start their own handshake
- * with the new member, and then introduce it to others. After a short time, the new member itself pings all members
- * that have not contacted it yet.
+ * Pings also "introduce" new members, because each ping has gossip sections that describe other members. When the new
+ * member n9 has answered, this node describes n9 in pings to a few random members. These members ping n9 themselves,
+ * and then introduce it to others. n9 waits a short time for their pings, and then pings all remaining members.
  */
 import * as MembershipMetrics from "../../metrics.ts"
 import type { Entry } from "../table/memberTable.ts"
@@ -204,9 +204,9 @@ export class Pinging {
     const { ping } = peer
     const isPfail = this.pfails.has(peer.entry)
     if (ping === undefined) {
-      // As in Redis, this node sends no ping if the member has recently answered another node. But while any member is
-      // PFAIL, only answers to this node count. It then pings all members, which spreads the failure report in its
-      // pings.
+      // Ping a member whose last answer is half of `nodeTimeout` old. Normally an answer to any node counts, as in
+      // Redis. While some member is PFAIL, only answers to this node count. This node then pings every member, so every
+      // member gets its failure report.
       const heardAt = this.pfails.size > 0 ? peer.answeredAt : peer.pongAt
       if (now >= (peer.firstPingAt ?? heardAt + nodeTimeout / 2)) this.ping(peer)
       return
@@ -270,8 +270,8 @@ export class Pinging {
     const peer = this.#peers.get(entry)
     if (peer === undefined) return false
     if (peer.ping?.nonce !== nonce || self.incarnation < entry.state.incarnation) {
-      // Count the pong as dropped, unless it is the first one from a new member. That pong answers a ping of
-      // `handshake.ts`, whose nonce this class does not know.
+      // Count the pong as dropped, unless it is the first one from a new member. That first pong is expected: it
+      // answers the ping with which `handshake.ts` has admitted the member, so its nonce is unknown here.
       if (peer.answeredAt !== -Infinity) context.drop("LatePong")
       return false
     }
@@ -286,8 +286,11 @@ export class Pinging {
   }
 
   /**
-   * Handles another node's report about when a member last answered. The member's uptime identifies the answer, so that
-   * each answer counts only once. Otherwise two nodes could keep an old answer fresh by reporting it to each other.
+   * Handles another node's report that a member has answered `age` milliseconds ago.
+   *
+   * The report counts only if the member's `uptime` in that answer is higher than the known one, which proves that the
+   * answer is new. An age leaves out the time that the report has spent in the network. So without this check, two
+   * nodes could make one old answer look ever newer by reporting it to each other.
    */
   onReportedPong(entry: Entry, age: number, uptime: number): void {
     const peer = this.#peers.get(entry)

@@ -1,10 +1,13 @@
 /**
- * The gossip sections of pings and pongs. Each section describes one member, as the sender sees it (Redis's
- * `clusterMsgDataGossip`).
+ * Writes and reads the gossip sections that ClusterBus adds to its pings and pongs. Each section describes one member,
+ * as the sender sees it (Redis's `clusterMsgDataGossip`). A ping from n1 to n2 can have two kinds of sections:
  *
- * A section either says when the member last answered a ping, or that it is PFAIL (possibly failed), which means that
- * it does not answer the sender. The receiver counts the second kind as a failure report. A member is FAIL (dead) when
- * a majority of the voters has reported it.
+ * - "n3 answered a ping 2 s ago." This lets n2 postpone its own ping to n3.
+ * - "n4 does not answer me." Redis calls this state PFAIL (possibly failed). n2 counts the section as a failure report
+ *   about n4. When a majority of the voters has reported n4, n4 is FAIL (dead).
+ *
+ * If n2 does not know the described member, it starts a handshake: it pings that member, and adds it to the table after
+ * the answer.
  */
 import type { Admission } from "../joining/admission.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
@@ -75,9 +78,11 @@ export class Sections {
   }
 
   /**
-   * Returns the sections for a message to `to`. The sections describe all members that are PFAIL, and some random other
-   * members. If not all PFAIL members fit, the next message continues with the rest, because any report may be the one
-   * that completes a majority. If the receiver is not in the member table, `to` is undefined and the result is empty.
+   * Returns the sections for a message to `to`: first the members that are PFAIL, then some random other members. If
+   * the receiver is not in the member table, `to` is undefined and the result is empty.
+   *
+   * If the PFAIL members do not all fit, the next message continues with the rest. None may be left out for good,
+   * because any report may be the one that completes a majority.
    *
    * @param newcomers members that have just joined. The sections describe them in place of random members
    */
@@ -135,7 +140,8 @@ export class Sections {
 
   #receive(section: Section, by: Entry): void {
     const { rules, state: { self, table } } = this.#bus
-    // ignore incarnations that are too far in the future: other nodes would refuse a FAIL with such an incarnation
+    // Ignore a section whose incarnation, which begins as a Unix time, is far ahead of this node's clock. A FAIL would
+    // take over that incarnation, and other nodes would then refuse the FAIL.
     if (rules.clock.rejectIfAhead(section)) return
     const entry = table.get(keyOf(section))
     if (entry === self || entry === by) return

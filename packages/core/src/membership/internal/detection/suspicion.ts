@@ -1,17 +1,21 @@
 /**
  * Suspicions (SWIM §4.2): a suspected member is declared dead if it does not refute the suspicion in time.
  *
- * The suspicion timeout is long at first, and gets shorter with each node that confirms the suspicion (Lifeguard
- * §IV-B). If no other node confirms a suspicion, the node that started it probably has a problem itself. Lifeguard's
- * local health score is a node's estimate of whether it has such a problem. A score of 0 is healthy.
+ * For example, n2 suspects n5 in a cluster of 10 members with the default options of Swim. At this node:
  *
- * Each node also runs a "check" of each suspect: it asks its own failure detector whether the suspect responds. If the
- * suspect answers, the node never declares it dead, regardless of the reports of other nodes. The check runs during the
- * suspicion timeout, so it does not delay the detection of a crash.
+ * 1. The suspicion timeout starts at 24 s. It is so long because n2 itself may be the node that has a problem.
+ * 2. Other nodes suspect n5 too. The first such confirmation shortens the timeout to 11 s, and the second to the
+ *    minimum of 4 s (Lifeguard §IV-B).
+ * 3. After 1 to 2 s, this node "checks" n5: it asks its own failure detector whether n5 responds. The check runs during
+ *    the timeout, so it does not delay the detection of a crash.
+ * 4. The timeout expires. If n5 has failed the check, this node declares it dead. Otherwise it checks n5 again, and n5
+ *    gets more time if it answers, whatever other nodes report.
  *
- * In a large cluster, the checks of all nodes would flood the suspect, so a node sends a single ping instead. If that
- * ping gets no answer and another node reports the death, the node accepts the death. If no such report arrives, the
- * node still runs a check before it declares the suspect dead.
+ * In a large cluster, the checks of all nodes would flood n5. So step 3 sends only a "single ping" there. If the ping
+ * gets no answer, and another node reports that n5 is dead, this node accepts the death. Without such a report, it runs
+ * the full check in step 4.
+ *
+ * A node with bad local health (a score above 0) probably loses messages itself, so it waits longer for a refutation.
  */
 import { ln, log10 } from "../../../internal/math.ts"
 import * as MembershipMetrics from "../../metrics.ts"
@@ -141,11 +145,11 @@ export class Suspicions {
   }
 
   /**
-   * Records that another node suspects the member too. Returns true if the confirmation shortens the suspicion timeout.
-   * This node must then send the confirmation to other members.
+   * Records that another node suspects the member too, and shortens the suspicion timeout. Returns true if this
+   * confirmation is new and was still needed. The caller must then gossip the confirmation.
    *
-   * If this node has bad local health, it waits for a refutation even after many confirmations. Without this rule,
-   * several slow nodes could confirm each other's suspicions, and declare a healthy member dead.
+   * If this node has bad local health, a confirmation still leaves `#refutationTime` for a refutation to arrive.
+   * Otherwise several slow nodes could confirm each other's suspicions, and declare a healthy member dead.
    */
   confirm(entry: Entry, from: string): boolean {
     const suspicion = this.#suspicions.get(entry)
@@ -173,9 +177,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the time at which a suspicion expires. This is normally its deadline. The suspicion lasts longer if this
-   * node has sent a single ping in place of a check, and that ping is still unanswered. In this extra time, another
-   * node that has run a full check can report the death.
+   * Returns the time at which a suspicion expires, which is normally its deadline. If the single ping is still
+   * unanswered, the suspicion lasts a little longer. In this extra time another node can report the death, which spares
+   * this node the full check.
    */
   #expiresAt({ deadline, isReported, hasFailedCheck, pingFailsAt }: Suspicion): number {
     const awaitsReport = pingFailsAt < Infinity && !isReported && !hasFailedCheck
@@ -209,18 +213,16 @@ export class Suspicions {
   }
 
   /**
-   * Postpones the deadline of a suspicion if this node may be cut off from the network.
+   * Postpones the deadline of a suspicion if this node may be cut off from the network, because a refutation could then
+   * not have reached it.
    *
-   * Confirmations shorten the timeout on the assumption that a refutation would have arrived by then. The assumption
-   * fails if this node receives nothing. So if the node has bad local health, and has received no message since shortly
-   * after the suspicion began, it waits until it receives a message, but at most as long as for a suspicion without
-   * confirmations.
+   * The node counts as cut off if it has bad local health, and has received no message since shortly after the
+   * suspicion began. It postpones the deadline in small steps, at most to the end of the timeout without confirmations.
    */
   #postponeIfIsolated(suspicion: Suspicion): void {
     const { deadline, expectedConfirmations, max, min, since } = suspicion
-    // Do not postpone if this node is healthy, or has received a message at a time when the refutation could have
-    // arrived. That takes twice the time that gossip needs to spread: the suspicion must reach the suspect, and the
-    // refutation must come back.
+    // A refutation can take twice the time that gossip needs to spread: the suspicion must reach the suspect, and the
+    // refutation must come back. If any message has arrived after that time, this node is not cut off.
     if (this.#localHealth === 0 || this.heardAt >= since + 2 * this.#spreadTime) return
     const latest = since + confirmedTimeout(0, expectedConfirmations, min, max)
     suspicion.deadline = Math.max(deadline, Math.min(latest, this.#state.now + this.#refutationTime))

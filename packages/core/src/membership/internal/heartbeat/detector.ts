@@ -152,7 +152,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   onGone(entry: Entry): void {
-    // Keep the state of a dead member, because it may only be cut off from this node.
+    // Drop the state of a member that has left. Keep that of a dead member, which may only be cut off from this node.
     if (entry.state.status === "Left") this.onForgotten(entry)
   }
 

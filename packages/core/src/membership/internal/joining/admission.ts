@@ -1,11 +1,18 @@
 /**
- * Keeps a node out of the member table until it has answered either this node or another member.
+ * Checks that an unknown node exists before it enters the member table. Any host can send updates, even with the source
+ * address of a member, and could otherwise fill the table with invented nodes.
  *
- * Any host can send updates, even with the source address of a member. So if a member reports an unknown node, this
- * node asks that member whether it really knows the node, and applies the update only after the answer. If an unknown
- * node announces itself, this node probes it first. `verifier.ts` sends both kinds of questions.
+ * The check depends on how this node hears of the unknown node, here n9:
  *
- * Updates in a response to this node's own request need no such confirmation.
+ * - The member n2 gossips about n9. This node asks n2 whether it really knows n9, and applies the update after n2 has
+ *   said yes.
+ * - n9 announces itself in a datagram. This node probes n9 at the address that n9 advertises, and applies the update
+ *   after the answer.
+ * - n9 opens a connection. This node probes n9 in the same way. If no answer arrives, n9 may still be a real node whose
+ *   datagrams are blocked. So this node admits a few such "unreachable" nodes per host and minute.
+ * - n9 occurs in the response to this node's own request. Such an update needs no check.
+ *
+ * `verifier.ts` sends the questions and the probes.
  */
 import { type Address, parts } from "../../../Address.ts"
 import { codecOf } from "../../../internal/codec.ts"
@@ -27,8 +34,8 @@ const probeTimeout = 300
 const capacity = 4096
 
 /**
- * Maximum number of unreachable nodes that this node admits from one host per minute. A node is unreachable if it does
- * not answer at the address that it advertises.
+ * Maximum number of nodes per host and minute that this node admits without an answer from their advertised address.
+ * The limit keeps one host from filling the table with invented nodes.
  */
 const maxUnreachable = 8
 
@@ -38,7 +45,10 @@ type Subject = Pick<Member, "id" | "address">
 export class Admission {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
-  /** Addresses of verified nodes that are still in the handshake of ClusterBus, with their names. */
+  /**
+   * The names of the nodes that have passed `verify`, by address. ClusterBus adds such a node to the member table only
+   * later, when the node has answered a ping. It calls this exchange a handshake.
+   */
   readonly #candidates = new RecentMap<Address, string>(capacity)
   readonly #unreachable = new RateLimit({ limit: maxUnreachable, period: 60_000, maxKeys: capacity })
 
@@ -110,8 +120,10 @@ export class Admission {
    * Decides whether a peer may open a connection. Calls `decide` once, either immediately or after a probe.
    *
    * A connection does not prove that the peer runs at the address that it advertises, so this node probes an unknown
-   * peer at that address. The member table can still refuse the peer, for example because the peer's clock is far
-   * ahead. The connection opens anyway, so that the response to the join can tell the peer why it was refused.
+   * peer at that address.
+   *
+   * The peer's update then goes to the member table, which can still refuse it, for example because the peer's clock is
+   * far ahead. The connection opens anyway, so that the response to the join can tell the peer why it was refused.
    *
    * @param self the encoded `Alive` update that the peer has sent about itself
    */
@@ -132,8 +144,9 @@ export class Admission {
     this.#state.verifier.probe(peer, () => {
       timer.cancel()
       end(true)
-      // The peer has answered at this address, so assign the address to it. The table would otherwise choose the live
-      // member with the highest incarnation, which can be a crashed process whose clock was ahead.
+      // Record that this address belongs to the peer, which has just answered there. The table may still list a crashed
+      // process at the same address, and by default it assigns an address to the member with the higher incarnation. A
+      // first incarnation is the start time of the process, so the crashed process would win if its clock was ahead.
       const entry = this.#state.table.get(keyOf(peer))
       if (entry !== undefined) this.#state.table.takeAddress(entry)
     })

@@ -1,11 +1,17 @@
 /**
  * Joins a cluster through its seeds, and reconnects to missing members.
  *
- * To "contact" an address means to exchange member tables with the node there. The protocol decides which messages it
- * sends for this: Swim and Heartbeat start a push-pull sync, and ClusterBus sends a MEET.
+ * To join, a node "contacts" all its seeds, which means that it exchanges member tables with them. (Swim and Heartbeat
+ * do this with a push-pull sync, and ClusterBus with a MEET message.) The join succeeds with the first answer. If no
+ * seed answers and the node is still alone, it tries again after a growing delay.
  *
- * An address is "missing" if it belongs to a seed or to a dead member, and no live member has it. As long as a node
- * runs, it contacts the missing addresses. These attempts heal partitions, and merge clusters that formed separately.
+ * Suppose that a partition later separates n1 from n2, and each declares the other dead. Neither probes the other any
+ * more, so they would stay apart after the network has healed. A node therefore keeps contacting all "missing"
+ * addresses: those of seeds and dead members at which it knows no live member. These attempts also merge clusters that
+ * formed separately.
+ *
+ * With the default `reconnectInterval` of 30 s, the first attempts are 1 s apart, and the delay then grows. After 2
+ * minutes (4 intervals) the address counts as "old", and the whole cluster contacts it about once per 30 s.
  */
 import { type Address, isNumeric } from "../../../Address.ts"
 import type { Recipient } from "../../../node/directory.ts"
@@ -135,13 +141,13 @@ export class Joining {
   }
 
   /**
-   * Returns which node may answer a request to an address. Undefined means that only the member that is known at this
-   * address may answer.
+   * Returns which node may answer a request to an address. There are three cases:
    *
-   * - During a join, any node may answer. The same holds for a seed address at which no member is known.
-   * - At the address of a dead member, only that member may answer, because the address may now belong to a node of
-   *   another cluster.
-   * - If the address of a dead member is also a seed, any node that has the same seed may answer as well.
+   * - During a join, or at a seed address at which no member is known, any node may answer (`Anyone`).
+   * - At the address of a dead member that is not a seed, only that member may answer (undefined), because the address
+   *   may now belong to a node of another cluster.
+   * - At the address of a dead member that is also a seed, either that member may answer, or a node that regards itself
+   *   as a seed (`Seed`).
    *
    * @param known the name of the member that last had the address
    */
@@ -149,8 +155,7 @@ export class Joining {
     if (query !== undefined) return "Anyone"
     if (!this.#seeds.all.includes(to)) return undefined
     if (known === undefined) return "Anyone"
-    // Both the dead member (undefined) and a node with this seed (`Seed`) may answer. A request can allow only one of
-    // the two, so choose at random for each attempt.
+    // This is the third case. A request can name only one kind of recipient, so choose at random for each attempt.
     return this.#state.draw(2) === 0 ? "Seed" : undefined
   }
 
@@ -194,7 +199,8 @@ export class Joining {
     this.#lookups.delete(name)
     this.#seeds.resolved(name, addresses, this.#state.now)
     // If the only seed is the `Discovery` service, and it lists no other node, this node is the first of its cluster.
-    // Record this now, because `isIsolated` would otherwise become true as soon as the service lists another node.
+    // Remember this fact. Otherwise the node would count as not yet joined (`isIsolated`) as soon as the service lists
+    // a second node.
     if (this.#seeds.isEmpty) this.#hasMet = true
     for (const query of queries) {
       if (addresses.length === 0) query.problem = problem
@@ -244,9 +250,10 @@ export class Joining {
   }
 
   /**
-   * Looks up host names again, and contacts the missing addresses. The attempts are frequent at first. Later, the whole
-   * cluster together makes only one attempt per address and `reconnectInterval`. To achieve this, a node with n live
-   * peers makes each attempt with a probability of 1/n, as in serf's `reconnect`.
+   * Looks up host names again, and contacts the missing addresses whose next attempt is due.
+   *
+   * All members miss the same addresses, so they share the work, as in serf's `reconnect`: a node with n live peers
+   * makes each attempt with a probability of 1/n.
    */
   reconnect(): void {
     const { clusterSize, context: { random }, now, settings } = this.#state
@@ -290,9 +297,11 @@ export class Joining {
   }
 
   /**
-   * Returns the dead members that this node tries to reach. If there are more than `maxReconnectTargets`, half of the
-   * result are those that died last, and the other half is a random sample that changes over time. Otherwise the many
+   * Returns the dead members that this node tries to reach, at most `maxReconnectTargets`. Without a limit, the many
    * members that crashed long ago would take the attempts away from the seeds and from the other side of a partition.
+   *
+   * If more members are dead, half of the result are those that died last. The other half is a random sample that
+   * changes over time.
    */
   #sought(): Iterable<Entry> {
     const { now, settings, table } = this.#state
@@ -318,9 +327,9 @@ export class Joining {
     // addresses, because the retry contacts them.
     for (const address of this.#isRetrying ? this.#seeds.resolvedAddresses() : this.#seeds.addresses()) {
       if (table.liveAt(address) !== undefined || found.has(address)) continue
-      // A seed address counts as a proxy if the node that has answered there is a live member with a different address.
-      // A proxy may forward to a different node each time, so this node still contacts it. With the time `-Infinity`,
-      // the address counts as missing for a long time, and so gets only rare attempts.
+      // A seed address counts as a proxy if a live member with a different address has answered there. Keep contacting
+      // a proxy, because it may forward to a different node each time. Do so only rarely: the time `-Infinity` makes
+      // the address count as old.
       const isProxy = clusterSize > 1 && table.liveAt(this.#seeds.advertised(address)) !== undefined
       found.set(address, isProxy ? -Infinity : undefined)
     }

@@ -136,8 +136,9 @@ export class Verifier {
   }
 
   /**
-   * Lets one answer complete all open probes of the same node at the same address. A new node that opens two
-   * connections causes two probes, but the rate limit for datagrams to unknown addresses may drop one of them.
+   * Lets one answer complete all open probes of the same node at the same address. For example, a new node opens two
+   * connections, and this node probes it twice. The rate limit for datagrams to unknown addresses may drop the second
+   * probe. That probe would then fail, although the node has answered the first one.
    */
   #confirmEqualProbes({ at, members: [subject] }: Question): void {
     const equal = [...this.#open.values()].filter((other) => other.at === at && other.members[0] === subject)

@@ -1,8 +1,8 @@
 /**
  * Push-pull sync: two nodes exchange their member tables over a connection, as in memberlist.
  *
- * A table has one hash as a whole, and one hash for each of its 64 buckets. Nodes compare these hashes first, so that a
- * sync transfers only the buckets that differ:
+ * A table has one hash as a whole. Its members are also divided into 64 buckets, each with its own hash. Nodes compare
+ * these hashes first, so that a sync transfers only the buckets that differ:
  *
  * ```text
  * this node                                         peer
@@ -12,10 +12,13 @@
  *                                             <-   SyncResponse
  * ```
  *
- * A node that joins or reconnects sends its updates in the first request, and gets the peer's whole table.
+ * A node syncs on three occasions:
  *
- * In addition to the periodic sync, two nodes sync when their tables stay different for longer than an update needs to
- * spread.
+ * - It joins or reconnects. It then sends its updates in the first request, and gets the peer's whole table.
+ * - `syncInterval` has passed.
+ * - It notices a difference. The messages of the failure detector carry the hash of the sender's table. A different
+ *   hash is normal while gossip is still spreading an update. If the hashes stay different for longer than that takes,
+ *   an update was probably lost, and the node syncs with the sender.
  */
 import type { Address } from "../../../Address.ts"
 import { ceilLog } from "../../../internal/math.ts"
@@ -42,7 +45,7 @@ const maxDivergenceSyncs = 6
 const defaultPeriod = 30_000
 
 /**
- * This node drops the updates in its gossip queue once this many peers have reported the same table hash as its own.
+ * This node stops gossiping its queued updates once this many peers have the same table hash, and so know the updates.
  */
 const agreeingPeers = 3
 
@@ -210,8 +213,9 @@ export class TableSync {
     for (const update of request.updates ?? []) admission.receive(request.address, update, "sync")
     const refusal = rules.clock.refusal(ownUpdate(request)?.incarnation)
     if (request.table === state.table.hash) return { ...this.#header("SyncResponse", false), ...refusal }
-    // A request without bucket hashes, such as that of a joining node, gets the whole table. The joining node needs all
-    // departed members once, so that a peer with an outdated table cannot later make it list them as alive.
+    // A request without bucket hashes, such as that of a joining node, gets the whole table, including all departed
+    // members. If the joining node did not know that a member has departed, it would believe a peer whose outdated
+    // table lists that member as alive.
     const isIncluded = request.buckets === undefined ? () => true : this.#neededBy(request)
     return { ...this.#header("SyncResponse", true), updates: this.#updates(isIncluded), ...refusal }
   }
@@ -254,9 +258,10 @@ export class TableSync {
   }
 
   /**
-   * Returns a filter that selects the entries to send to a peer, from the buckets that differ. Departed members pile up
-   * as a cluster gets older. To keep a sync small, the filter selects only the latest of them, and those that occur in
-   * the peer's message.
+   * Returns a filter that selects the entries to send to a peer, from the buckets that differ.
+   *
+   * Departed members pile up as a cluster gets older. To keep a sync small, the filter selects a departed member only
+   * if it is among the latest `maxDeparted`, occurs in the peer's message, or shares its name with a live member.
    */
   #neededBy(peer?: SyncMessage): (entry: Entry) => boolean {
     const { table } = this.#parts.state
@@ -264,8 +269,8 @@ export class TableSync {
     const latest = new Set([...table.gone].slice(-maxDeparted))
     const named = new Set(peer?.updates?.map(({ id }) => id))
     if (peer !== undefined) named.add(peer.id)
-    // Also send a departed member that has the same name as a live one. A departed member keeps its name until it fails
-    // a probe (see `table/nameConflicts.ts`), so the peer needs both entries to decide which member owns the name.
+    // A departed member can still own its name, until it fails a probe. So if a live member has the same name, the peer
+    // needs both entries to decide which of them is the owner.
     const isRelevant = ({ state: { id } }: Entry) => named.has(id) || table.named(id).some(({ isGone }) => !isGone)
     return (entry) => differs(entry) && (latest.has(entry) || isRelevant(entry))
   }

@@ -1,5 +1,6 @@
 /**
- * SWIM's probes. In each period of `probeInterval`, the node probes one member, the target.
+ * SWIM's probes. In each period of `probeInterval`, the node probes one member, the target. Members are probed in
+ * random order, each once per round (§4.3).
  *
  * ```text
  * this node                   relay                     target
@@ -11,19 +12,21 @@
  *                <----------  Nack, if the target does not answer the relay either
  * ```
  *
- * The relays are other members (SWIM §3.1). Together with the `PingRequest`, the node also sends a ping over a
- * connection, which this file calls a "stream".
+ * With the default options, the node pings the target, and waits 500 ms. Without an ack, it asks 3 other members, the
+ * relays, to ping the target (§3.1). At the same time it sends a ping over a connection, which this file calls a
+ * "stream". If no ack has arrived by any path after 1 s, the node suspects the target (§4.2).
  *
- * Every node plays all three roles. {@link Probing} sends the pings and ping-reqs of this node, and answers pings as
- * the target. {@link IndirectProbes} handles ping-reqs as the relay.
+ * If not even the nacks of the relays arrive, the problem is probably at this node. Its local health then gets worse,
+ * and it gives later targets more time (Lifeguard §IV-A).
  *
- * Members are probed in random order, each once per round (§4.3). A member that does not answer is suspected (§4.2). A
- * node that probably has a problem itself has bad local health, and gives members more time to answer (Lifeguard
- * §IV-A).
+ * There are two kinds of probes besides the periodic one:
  *
- * There are two kinds of probes besides the periodic one. A "check" is an immediate probe, for example of a suspect,
- * and does not start a suspicion if it fails. An "on-demand probe" is a check that the application has requested, and
- * does start one.
+ * - A "check" is an immediate probe, for example of a suspect. If it fails, it starts no suspicion.
+ * - An "on-demand probe" is an immediate probe that the application has requested. If it fails, the target is
+ *   suspected.
+ *
+ * Every node plays all three roles. {@link Probing} sends this node's probes, and answers pings as the target. {@link
+ * IndirectProbes} acts as the relay.
  */
 import type { Address } from "../../../Address.ts"
 import type { Timer } from "../../../node/Protocol.ts"
@@ -42,9 +45,12 @@ import type { SwimSettings } from "./settings.ts"
 const hashedKeyOf = (entry: Entry): string => entry.keyHash.toString(36)
 
 /**
- * Returns a ping for a member. Normally its `target` is the member's name. If the table has this name at several
- * addresses, `target` is a hash of the name and the address instead. Otherwise a new process that has the same name and
- * listens on the same socket would answer for the old member, which would then never be declared dead.
+ * Returns a ping for a member. Only the node that the field `target` names may answer. Normally this is the member's
+ * name.
+ *
+ * If the table has that name at several addresses, `target` is a hash of the name and the address. For example, n2
+ * restarts on the same socket, but advertises a new address. With the name alone, the new process would answer the
+ * pings for the old entry, which would then never be declared dead.
  */
 export const pingOf = ({ table }: MembershipState, entry: Entry, nonce: number): typeof Ping.Type => ({
   _tag: "Ping",
@@ -91,9 +97,9 @@ interface Probe {
    * The incarnation of the target when the probe began. If the probe fails, the suspicion applies to this incarnation.
    */
   readonly incarnation: number
-  /** True if {@link Probing.check} has started this probe, and false for the periodic probe. */
+  /** True for a check or an on-demand probe, and false for the periodic probe. */
   readonly isCheck: boolean
-  /** Whether a failed check makes this node suspect the target. */
+  /** Whether the application has requested the probe. If it fails, this node then suspects the target. */
   isOnDemand: boolean
   /** The time at which this node asks other members to probe the target. */
   askAt: number
@@ -186,9 +192,9 @@ export class Probing {
   /**
    * Ends a period: evaluates its probe, and probes the next member.
    *
-   * A node with bad local health extends the period to several intervals while it waits for the ack. Once the ack has
-   * arrived, it continues with the next period, as in memberlist. Local health does not scale `probeTimeout`, because
-   * waiting longer does not recover a lost datagram.
+   * With bad local health, a probe may last several intervals. The period is then extended by one interval at a time,
+   * until the ack arrives or the deadline passes, as in memberlist. The relays are still asked after the normal
+   * `probeTimeout`, because waiting longer does not recover a lost datagram.
    */
   #endPeriod(): void {
     const { probeInterval } = this.#settings
@@ -296,9 +302,9 @@ export class Probing {
   }
 
   /**
-   * Chooses members for an indirect probe. The peer through which the target last answered comes first, then the peer
-   * through which any member last answered. Without this preference, a node with few working links would often choose
-   * the wrong peers and suspect members.
+   * Chooses the relays for an indirect probe. It prefers two peers that have worked before: the one that last forwarded
+   * an ack of this target, and the one that last forwarded any ack. With random relays alone, a node with few working
+   * links would often ask only peers that it cannot reach, and then suspect a healthy target.
    */
   #chooseRelays(target: Entry): Array<Entry> {
     const { indirectProbes } = this.#settings
@@ -344,7 +350,8 @@ export class Probing {
     else this.#health.improve()
     context.count(MembershipMetrics.probes, { result: asked > 0 ? "indirect" : "direct" })
     this.#recordAnswer(target, probe.askAt)
-    // Remember the relay that has forwarded the ack. Only a forwarded ack has no hash of the member table.
+    // If a relay has forwarded the ack, remember that relay. A forwarded ack is recognized by its missing field
+    // `table`, the hash of the member table.
     const relay = table === undefined ? members.liveAt(from) : undefined
     if (relay === undefined) this.#relays.delete(target)
     else {
@@ -488,8 +495,10 @@ export class Probing {
 
   /**
    * Returns whether a member is running although it never answers this node, for example because it advertises a wrong
-   * address. If so, this method also warns about the problem. The caller then starts no new suspicion, because the
-   * member has refuted the last one, and would only refute again.
+   * address. The member counts as running if it has refuted a suspicion within `unreachableTime`.
+   *
+   * If the result is true, this method logs a warning. The caller then starts no new suspicion, because the member
+   * would only refute it again.
    */
   #isUnreachable(target: Entry): boolean {
     const { context, now } = this.#state
@@ -588,7 +597,8 @@ export class IndirectProbes {
     const probe = this.#probes.get(nonce)
     if (probe === undefined) return false
     this.#probes.delete(nonce)
-    // leave out the hash of the member table: the requester would mistake it for the hash of this node's table
+    // Leave out `table`, the hash of the target's member table. The forwarded ack comes from this node's address, so
+    // the requester would mistake the hash for that of this node.
     this.state.context.send(probe.requester, { _tag: "Ack", nonce: probe.nonce })
     if (table !== undefined) this.#listener.compareTables(probe.target.state.address, table, probe.target)
     return true

@@ -22,10 +22,10 @@ import { sendPing } from "./probing.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /**
- * The timeout of a probe is divided into this many steps, and each step repeats the ping. If the probe fails, the
- * member is declared dead without a suspicion timeout. The repetitions make sure that a few lost datagrams cannot cause
- * this. The probe counts steps instead of reading the clock, so that a pause of this process does not use up the
- * timeout.
+ * The timeout of a probe is divided into this many steps, and each step repeats the ping. A few lost datagrams must not
+ * make the probe fail, because the member is then declared dead without a suspicion timeout.
+ *
+ * The probe counts steps instead of reading the clock, so that a pause of this process does not use up the timeout.
  */
 const steps = 20
 
@@ -104,9 +104,9 @@ export class RefusalProbes {
     if (isOver || !this.has(target) || step === steps) this.#probes.delete(target)
     if (isOver) return
     if (target.state.incarnation !== incarnation) {
-      // The member has announced a new incarnation, which ends this probe. If this node is a witness and has not sent
-      // its suspicion yet, it starts a new probe. The announcement cannot be a refutation in that case, and may be the
-      // last message that the process sent before it was killed.
+      // The member has announced a new incarnation, which ends this probe. A witness that has not sent its suspicion
+      // yet starts a new probe. There was nothing to refute yet, so the announcement does not show that the member has
+      // survived: the process may have sent it just before it was killed.
       if (isWitness && step <= suspicionStep) this.witness(target)
       return
     }

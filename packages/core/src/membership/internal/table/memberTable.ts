@@ -4,8 +4,16 @@
  * An entry is identified by a name together with an address. Its member is "live" if it is alive or suspected, and
  * "gone" if it is dead or has left. The member's "profile" is what it announces about itself, such as its metadata.
  *
- * Several entries can have the same name, for example after a node has restarted at a new address. Each of them then
- * "claims" the name, and `ownerOf` chooses the one that users see. Normally the first claim wins.
+ * Several entries can "claim" the same name, but users see only one of them, the "owner". For example, `web-1` crashes
+ * at address A, and restarts at address B. The table now has two entries for `web-1`. The entry at A has the earlier
+ * claim, so it stays the owner until it fails a probe. Then the name passes to the entry at B.
+ *
+ * A report that the entry at A is gone is not enough to pass the name on, because an attacker could forge it. The gone
+ * entry "reserves" the name until this node's own probe has failed. `nameConflicts.ts` sends these probes.
+ *
+ * Several entries can also have the same address, if a process with another name has replaced a crashed one. The table
+ * then assigns the address to the higher incarnation. A process takes its start time as its first incarnation, so this
+ * is normally the newer process.
  */
 import type { Address } from "../../../Address.ts"
 import { fnv1a, fnv1aBytes, mix } from "../../../internal/hash.ts"
@@ -249,16 +257,14 @@ export class MemberTable {
   }
 
   /**
-   * Returns the entry that users see for a name. If several entries have the name, these rules apply in order:
+   * Returns the entry that users see for a name. Among live members, these rules apply in order:
    *
-   * - A live member wins over a gone one.
-   * - A member that answers this node wins over one that does not.
-   * - The member that has had the name for the longest time wins.
-   * - If two members claimed the name at nearly the same time, the lower incarnation wins, so that all nodes choose the
-   *   same member.
+   * 1. A member that answers this node wins over one that does not.
+   * 2. The member that has had the name for the longest time wins.
+   * 3. If the claims were simultaneous, the lower incarnation wins, so that all nodes choose the same member.
    *
-   * If no member is live, the highest incarnation wins. There is one exception to the first rule: a gone member that
-   * still reserves the name (`isReserved`) wins over a live member whose claim is later or simultaneous.
+   * A gone member wins over the best live member only if it still reserves the name (`isReserved`), and its claim is
+   * earlier or simultaneous. If all members with the name are gone, the highest incarnation wins.
    */
   ownerOf(id: string): Entry | undefined {
     let owner: Entry | undefined
@@ -341,9 +347,8 @@ export class MemberTable {
   }
 
   /**
-   * Returns the rank for a new claim to a name. The lowest rank wins, and a new claim gets a higher rank than all
-   * earlier ones. So an earlier claim wins until its member fails a probe. The exception is a claim that is
-   * simultaneous with an earlier one: both get the same rank.
+   * Returns the rank for a new claim to a name. A claim that is simultaneous with an earlier one shares the rank of
+   * that claim. Any other claim gets a higher rank than all earlier ones, and so loses to them.
    */
   claimOf({ id, incarnation }: MemberState, now: number): number {
     const simultaneous = this.named(id).find(({ contestableUntil, state }) =>
@@ -441,8 +446,8 @@ const mixProfile = (hash: number, { incarnation, metadata, protocolVersion, vote
   mix(mix(hash, incarnation + 1), fnv1aBytes(metadata) * 512 + protocolVersion * 2 + (votes ? 1 : 0))
 
 /**
- * Takes the entries with one name, and returns those that may be evicted: all except the earliest one that reserves the
- * name. Otherwise many new claims could push this reservation out of the table.
+ * Takes the entries with one name, and returns those that may be evicted to make room for a new claim. The earliest
+ * entry that reserves the name is left out. Otherwise an attacker could end the reservation by sending many new claims.
  */
 const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
   const [first] = named.filter((entry) => entry.isReserved).sort((a, b) => a.claim - b.claim)

@@ -1,13 +1,15 @@
 /**
- * Decides which address owns a name that several live members claim.
+ * Decides which address owns a name that several members claim.
  *
- * A killed process can return at a new address before other nodes notice its crash. This node therefore probes all
- * members that claim the same name. If the owner does not answer, the name passes to the next member. If two members
- * answer, two running processes have the same name. The member that has had the name for longer keeps it, and users get
- * a `Conflict` event.
+ * For example, the table lists `web-1` at address A, and another `web-1` announces itself at address B. This node
+ * probes both addresses, to tell two cases apart:
  *
- * A member that is gone (dead or left) also keeps its name until it fails a probe. It has "reserved" the name.
- * Otherwise an attacker could take over a name by forging a death or a leave.
+ * - Only B answers. The process was killed, and has restarted at B before any node noticed. The name passes to B.
+ * - Both answer, so two running processes have the same name. A keeps the name because it has had it for longer, and
+ *   users get a `Conflict` event.
+ *
+ * This node probes A even if the member there is already listed as "gone" (dead or left). Until that probe fails, the
+ * gone member "reserves" the name. Otherwise an attacker could take over a name by forging a death or a leave.
  */
 import type { Handlers, MembershipState } from "../membershipState.ts"
 import type { Entry } from "./memberTable.ts"
@@ -173,7 +175,8 @@ export class NameConflicts {
     const { now } = this.#state
     if (now - this.#announcedAt < announceInterval) return
     this.#announcedAt = now
-    // Wait until the seed's member table has arrived. Send the announcement twice, because datagrams can be lost.
+    // Delay the announcement, so that a node that is still joining has received the list of members from its seed. Send
+    // the announcement twice, because datagrams can be lost.
     for (const delay of [50, 300]) this.#state.setRoundTimer(delay, () => this.#announce())
   }
 

@@ -76,9 +76,11 @@ export class Refutation {
   /**
    * Counts an attempt to refute an `Alive`, and returns whether it is within the limit.
    *
-   * An `Alive` that has this node's name and address, but was not sent by this node, comes from one of two sources. If
-   * it comes from an earlier process whose clock was ahead, one refutation is enough. If it comes from another running
-   * process, the two processes would refute each other forever without the limit.
+   * An `Alive` with this node's name and address, which this node has not sent, has one of two sources:
+   *
+   * - An earlier process. A first incarnation is the start time of a process, so the earlier process can have the
+   *   higher incarnation if its clock was ahead. One refutation is enough in this case.
+   * - Another running process. Without the limit, the two processes would refute each other forever.
    */
   #mayRefuteAlive(): boolean {
     const { now, self } = this.state

@@ -58,9 +58,9 @@ export class UpdateRules {
     const interpreted = this.#handlers.interpret(update, source, entry)
     if (interpreted === update) this.apply(update, age, encoded)
     else this.apply(interpreted, ageOf(interpreted))
-    // If two members claim the same name within a few seconds, the table treats the claims as simultaneous (see
-    // `claimOf` in `memberTable.ts`). Turn this rule off for a member that was added by a sync. Such a member is new to
-    // this node, but may have had its name for a long time.
+    // If two claims to a name arrive within a few seconds, the table normally treats them as simultaneous, so that the
+    // first one has no advantage. Turn this rule off for a member that a sync has added. That member is new to this
+    // node, but may have had its name for a long time.
     const added = entry === undefined && source === "sync" ? table.get(keyOf(update)) : undefined
     if (added !== undefined) added.contestableUntil = -Infinity
   }

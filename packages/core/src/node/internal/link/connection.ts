@@ -5,10 +5,13 @@
  * has connected is the opener, and the other side is the acceptor. A connection combines the records of one turn of the
  * event loop into few writes.
  *
- * A connection also notices a peer that has stopped answering. `connections.ts` calls `tick` every 2 s. A side that has
- * received bytes must send something by its next tick, and sends a `Pong` if it has nothing else. This also applies to
- * the bytes of an incomplete record, so a sender gets signs of life even while its large message crosses a slow link. A
- * `Pong` needs no answer, so an unused connection sends nothing.
+ * A connection also notices a peer that has stopped answering. `connections.ts` calls `tick` every 2 s. Suppose that A
+ * sends a record to B:
+ *
+ * - B must send something by its next tick. If it has nothing else, it sends a `Pong`. B does so even if only a part of
+ *   the record has arrived, so A gets signs of life while a large message crosses a slow link.
+ * - If A hears nothing, it sends a `Ping` at each tick. After five ticks without an answer, it resets the connection.
+ * - A `Pong` needs no answer, so the exchange ends there.
  */
 import type { NonEmptyArray } from "effect/Array"
 import type * as Context from "effect/Context"
@@ -209,8 +212,8 @@ export class Connection {
         }
         this.#hasHeard = true
         this.#awaitsAnswer = false
-        // Answer even an incomplete record, because the whole record can take minutes to arrive. The exception is if
-        // exactly one record header is unread, because that can be a `Pong`, which needs no answer.
+        // Answer even an incomplete record, because the whole record can take minutes to arrive. But do not answer yet
+        // if the unread bytes are exactly one record header. They can be a `Pong`, which needs no answer.
         if (this.unread !== recordHeaderSize) this.#owesAnswer = true
         this.#runtime.onBytes(this, "in", this.unread - before)
         return this.read(maxSize)

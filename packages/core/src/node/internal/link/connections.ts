@@ -47,8 +47,11 @@ const idleTimeout = 60_000
 
 /**
  * If a `bulk` connection takes this many milliseconds to open, the node discards the frames (the contents of datagrams)
- * that were queued for it meanwhile. After this time, TCP repeats its attempt to connect, and may reach a restarted
- * process of the peer. The messages in the frames state their own age, which would be too low by the waiting time.
+ * that were queued for it meanwhile.
+ *
+ * Such a delay occurs if TCP had to repeat its attempt to connect, and the repeated attempt may have reached a
+ * restarted process of the peer. A message in a frame states its own age, which does not include the wait. So that
+ * process would take old messages for recent ones.
  */
 const connectRetryDelay = 1000
 
@@ -214,8 +217,8 @@ const makeTable = (
       const entry = entries.get(connection)
       if (direction === "in" && entry?.target.purpose === "bulk") entry.heardAt = now()
       if (entry === undefined || !isServingProtocols(entry)) return
-      // Treat an accepted connection as in use whenever any byte passes. Only the opener knows whether a request is
-      // still open.
+      // Treat an accepted connection as in use whenever any byte passes, even a keep-alive. The opener may be waiting
+      // for a response, and this side does not keep track of open requests.
       connection.wasUsed = true
       if (sizeOf(entry) > 64 * 1024) limitMemory()
     }
@@ -266,9 +269,9 @@ const makeTable = (
     if (isNeeded || connection.wasUsed) entry.usedAt = now()
     connection.wasUsed = false
     const unusedFor = now() - entry.usedAt
-    // If the connection must stay open without use, send a keep-alive once half of `idleTimeout` has passed. Waiting
-    // longer is not safe: the next tick can be a whole `idleTimeout` away, and the acceptor closes the connection after
-    // twice `idleTimeout`.
+    // If the connection must stay open without use, send a keep-alive after 30 s instead of 60 s. On an idle node,
+    // ticks are 62 s apart. If a tick at 59 s sent nothing, the next one would come at 121 s, but the acceptor may
+    // close the connection at 120 s.
     if (handlers.isLasting === true && unusedFor >= idleTimeout / 2) return connection.send(RecordType.Ping, empty)
     if (unusedFor >= (side === "opened" ? 1 : 2) * idleTimeout) return connection.close(unused)
     handlers.onTick?.()

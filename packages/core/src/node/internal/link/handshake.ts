@@ -6,9 +6,14 @@
  *  opener                  acceptor
  *    Hello          →
  *                   ←      Challenge     only for an unknown opener
- *    Proof          →
+ *    Proof          →                    only after a Challenge
  *                   ←      Welcome, or Refusal
  * ```
+ *
+ * The opener is unknown unless the acceptor has a live member with its name and address, and the connection comes from
+ * the host of that address. For example, a node that joins is unknown. It must return the random nonce of the
+ * `Challenge` in its `Proof`, together with a description of itself. The acceptor's membership protocol then decides
+ * whether to admit it.
  */
 import * as Effect from "effect/Effect"
 import { type Address, parts } from "../../../Address.ts"
@@ -139,9 +144,9 @@ export class Handshake {
     return Effect.flatMap(this.#read(maxAnswerSize), ({ foreign, frame, message }) => {
       const { clusterName, drop, protocol } = this.#local
       const refusal = message?._tag === "Refusal" ? message : undefined
-      // If the refusal does not say whether the peer is ready, or cannot be decoded, assume that the peer is ready.
-      // That is the safe choice: a starting node that a ready peer refuses does not become ready itself, which stops a
-      // deploy.
+      // If the refusal does not say whether the peer is ready, or cannot be decoded, assume that the peer is ready. A
+      // starting node stays unready while a ready peer refuses it. So this assumption stops a deploy with wrong
+      // settings, whereas the opposite one could let the node start a second cluster.
       const isReady = refusal?.ready ?? true
       if (foreign === undefined && message !== undefined) {
         if (refusal === undefined) return Effect.succeed(message)

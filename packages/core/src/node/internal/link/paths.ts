@@ -2,10 +2,14 @@
  * Finds out whether datagrams reach each peer, and up to what size. Messages that cannot travel in datagrams are sent
  * over connections.
  *
- * A firewall can drop all datagrams, and a VPN can drop large ones, although connections work. The node assumes that
- * datagrams reach a peer until the peer fails to answer a protocol's probe. The node then checks the path with its own
- * probes (`PathProbe`). From time to time the node also adds such a probe to a large datagram that it sends for another
- * reason. As long as a path works, this module causes no further traffic.
+ * A firewall can drop all datagrams, and a VPN can drop large ones, although connections work. So the node keeps a
+ * `limit` for each path, which is the way from this node to one peer:
+ *
+ * - `Infinity`: the node sends all messages in datagrams. Each path starts like this.
+ * - 0: the node sends all messages over connections.
+ * - Another number: the node sends the datagrams of up to this many bytes, and uses connections for larger messages.
+ *
+ * A check tests one size on one path. It sends `PathProbe` messages of that size, and fails if none is acknowledged.
  *
  * ```text
  * this node                                  peer
@@ -14,16 +18,17 @@
  *                                       <-   PathAck, if the probe has arrived
  * ```
  *
- * A path is the way from this node to one peer, and a check is one such series of `PathProbe`s with the same size. The
- * checks set the `limit` of the path:
+ * Suppose that a VPN drops datagrams above 1200 bytes, and a ping in a datagram of 1400 bytes gets no answer. The node
+ * first checks the smallest size. If that check failed, the limit would become 0. Here it succeeds, so the node checks
+ * 1400 bytes, which fails. It then tries 25% less, and so arrives at a limit of 1050.
  *
- * - `Infinity`: the node sends all messages in datagrams. Each path starts like this.
- * - 0: even the smallest probe was lost, so the node sends all messages over connections.
- * - Another number: only large probes were lost, so the node sends the larger messages over connections.
+ * A loss can also go unnoticed, because not every message has an answer. So the node occasionally adds a `PathProbe` to
+ * a large datagram that it sends anyway. Apart from that, a path that works causes no traffic.
  *
- * The probes also reveal a peer whose datagrams come from another address (the source) than the one that it advertises,
- * for example behind NAT. A peer is "missing" if it has never answered at its advertised address. If it answers at its
- * source, the node sends there instead, which is called a detour. `senders.ts` stores these addresses.
+ * The probes also solve a second problem. Behind NAT, a peer's datagrams come from another address (the source) than
+ * the one that the peer advertises. The peer is "missing" if the node has tried its advertised address, and has never
+ * had an answer there. If a missing peer answers at its source, the node sends to the source instead, which is called a
+ * detour. `senders.ts` stores these addresses.
  */
 import { type Address, parts } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -56,8 +61,8 @@ const safeSize = 256
 const validity = 60_000
 
 /**
- * Minimum time between two probes that are added to large datagrams. This interval does not apply for a while after
- * datagrams were lost on any path.
+ * Minimum time between two probes that are added to large datagrams, as long as the node has no sign of lost datagrams.
+ * While `isCautious` is true, there is no minimum.
  */
 const sizeProbeInterval = 5000
 
@@ -113,7 +118,7 @@ class Path {
   /** The last check of this path. */
   check: Check | undefined
   isChecking = false
-  /** The size that the node checks next, after a check with the smallest datagram has succeeded. */
+  /** A size that may get lost, or 0. The node checks this size after the check of the smallest size has succeeded. */
   next = 0
   /** The earliest time of the next check. */
   checkAt = -Infinity
@@ -213,8 +218,8 @@ export class Paths {
    * Called when the node has received a message.
    *
    * @param from the address that the sender advertises, or else the source of the message
-   * @param isReachable whether the message proves that the sender can be reached at its address. A message in a connection that
-   *   the sender has opened is no proof
+   * @param isReachable whether the message proves that the sender can be reached at its address. This is false if the
+   *   sender has opened the connection, because a node that nobody can reach can still open connections
    */
   received(from: Address, isReachable: boolean): void {
     if (isReachable) this.senders.heard(from)
@@ -225,8 +230,8 @@ export class Paths {
       if (question.size > 0) this.#arrived(this.#path(from), question.size)
     }
     const path = this.#paths.size === 0 ? undefined : this.#paths.get(from)
-    // If the sender was unreachable before, it is back now, for example after a restart. Its path may be checked again
-    // without delay.
+    // If the sender was unreachable before, it is back now, for example after a restart. So allow the next check of its
+    // path immediately.
     if (path !== undefined && (path.failures > 0 || this.isCut(from))) {
       path.failures = 0
       path.checkAt = this.#context.now
@@ -244,13 +249,14 @@ export class Paths {
     }
   }
 
-  // Starts a check because datagrams to a peer may be lost. The check tests the smallest size first, and then `size` if
-  // necessary. Skips a path that carries no datagrams, because `bypassed` rechecks such a path when it is used.
+  // Starts a check because datagrams to a peer may be lost. It checks the smallest size first, and keeps `size` for a
+  // second check. Does nothing if the limit is already 0, because `bypassed` rechecks such a path whenever it is used.
   #doubt(path: Path, size: number): void {
     if (path.limit === 0 || path.refusal !== undefined) return
     path.next = Math.max(path.next, size)
-    // If the path has a size limit, check it without waiting for `checkAt`. That time only spaces out the checks with
-    // large probes, whereas this check must find out quickly whether small datagrams get lost too.
+    // If the path has a size limit, start the check without waiting for `checkAt`. On such a path, `checkAt` is the
+    // time to try large datagrams again, up to a minute from now. But the node must find out quickly whether small
+    // datagrams now get lost too.
     if (path.limit < Infinity && !path.isChecking) this.#start(path, 0)
     else this.#begin(path, 0)
   }
@@ -269,16 +275,17 @@ export class Paths {
     this.#connected.set(address, true)
   }
 
-  // Records that a peer cannot be reached at its advertised address. The same peer may have responded to a request at
-  // another address. To find out, the node asks each address in `#connected` which address it advertises.
+  // Records that a peer cannot be reached at its advertised address, and looks for another address of that peer. For
+  // example, the peer may have responded to a request at a seed address. So the node sends a probe to each address in
+  // `#connected`, and the ack says which address the node there advertises.
   #missed(to: Address): void {
     this.senders.missed(to)
     if (!this.senders.isMissing(to)) return
     for (const address of this.#connected.keys()) if (this.#isUnknown(address)) this.#inquire(address)
   }
 
-  // Returns whether the node should ask a source which address it advertises, because it could be a missing peer. This
-  // is never the case if a live member has that address.
+  // Returns whether the node should ask a source which address it advertises, because the source could belong to a
+  // missing peer. The node does not ask the address of a live member.
   #isUnknown(source: Address): boolean {
     return this.senders.isUnknown(source, this.#context.now) && this.#nameOf(source) === undefined
   }
@@ -291,7 +298,9 @@ export class Paths {
     return this.#context.now < this.#cautiousUntil
   }
 
-  /** Records a sent datagram during a period in which the node checks every path that it uses. */
+  /**
+   * Called for a datagram that is sent while `isCautious` is true. Checks the path, unless it was recently confirmed.
+   */
   sent(to: Address): void {
     const path = this.#path(to)
     if (this.#context.now - path.arrivedAt >= validity) this.#doubt(path, 0)
@@ -350,7 +359,8 @@ export class Paths {
     this.#cautiousUntil = this.#context.now + validity
     if (path.isStreamed) return
     path.isStreamed = true
-    // check again, because the peer may have been unreachable only during the last check
+    // A connection reaches the peer, so the peer runs. Check the datagrams again, because the last check may have
+    // failed only because the peer was down at that time.
     this.#start(path, 0)
   }
 
@@ -453,8 +463,10 @@ export class Paths {
         const ack = { _tag: "PathAck", sender: address, nonce: message.nonce } as const
         this.#context.send(to, ack)
         if (this.#nameOf(to) !== undefined || this.#nameOf(message.sender) === undefined) return
-        // An unknown source claims to be a member. If both nodes are behind NAT, no answer reaches the source. So send
-        // the ack to the advertised address too, and check the path to that address to verify the claim.
+        // The probe says that it is from a member, but comes from a source that this node does not know. Send the ack
+        // to the member's advertised address too, because an answer to the source does not arrive if both nodes are
+        // behind NAT. Then check the path to the advertised address: the source of that check's ack shows whether the
+        // claim is true.
         this.#context.send(message.sender, ack)
         return this.#doubt(this.#path(message.sender), 0)
       }
@@ -476,9 +488,9 @@ export class Paths {
     }
     // ignore the answer if a different node now has this address
     if (sender !== path.to) return
-    // If the ack comes from an address other than the advertised one, record that address as the peer's source. The
-    // nonce proves that the ack answers the probe. But the source address can be forged. So do not record it if it is
-    // the address of a live member, or if the node already reaches the peer through a detour.
+    // Record the source of the ack as the peer's source, unless a live member has that address, or the node already
+    // reaches the peer through a detour. These two exceptions protect addresses that work: the nonce proves only that
+    // the ack answers the probe, and its source address can still be forged.
     const isFree = this.#nameOf(source) === undefined && this.senders.route(sender) === sender
     if (isFree && source !== sender && this.senders.advertised(source) !== sender) this.senders.learn(sender, source)
     this.senders.heard(sender)
@@ -542,7 +554,8 @@ export class Paths {
   }
 
   /**
-   * Searches for the size of the largest datagram that arrives. Each probe is 25% smaller than the previous one.
+   * Continues the search for the size limit with a check that is 25% smaller than the smallest lost size. If that size
+   * is already known to arrive, ends the search, and sets the limit.
    */
   #search(path: Path): void {
     this.#cautiousUntil = this.#context.now + validity

@@ -38,8 +38,10 @@ export type Opening = (() => boolean) | undefined
 
 /**
  * The timeout for a request, in milliseconds. It grows by 1 ms for each byte of the request, and for each received byte
- * of the response. The timeout only matters for a peer that sends keep-alives but no response. If the peer sends
- * nothing at all, the connection ends sooner, after 10 s.
+ * of the response. For example, a request of 10,000 bytes has at least 40 s.
+ *
+ * The timeout matters only for a peer that sends keep-alives but no response. If the peer sends nothing at all, the
+ * connection ends after 10 s.
  */
 const responseTimeout = 30_000
 
@@ -54,8 +56,9 @@ interface Request {
   readonly body: Uint8Array
   readonly onOutcome: (outcome: Outcome) => void
   /**
-   * Whether to send the request once more if the connection is lost. This applies to a first attempt on a connection
-   * that was already open, because the peer may have closed that connection long ago.
+   * Whether to send the request once more if the connection is lost. It is true for the first attempt of a request that
+   * uses an already open connection, because the peer may have closed that connection long ago without this node
+   * noticing.
    */
   readonly mayRepeat: boolean
 }

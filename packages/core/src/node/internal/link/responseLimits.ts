@@ -51,9 +51,9 @@ export class ResponseLimits {
   }
 
   /**
-   * Returns whether the node may ask the sender of the current datagram who it is. The question must not be larger than
-   * that datagram, or else it counts as the one probe per minute. Credit from earlier datagrams does not allow a larger
-   * question.
+   * Returns whether the node may ask the sender of the current datagram who it is. A question up to the size of that
+   * datagram counts as a normal response. A larger one is allowed only as the one probe per minute, even if the sender
+   * has credit from earlier datagrams.
    */
   allowsQuestion(to: Address, size: number, now: number): boolean {
     return size <= this.#unused ? this.allowsStranger(to, size, true, now) : this.#probes.take(to, 1, now)

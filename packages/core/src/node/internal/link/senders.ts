@@ -2,9 +2,14 @@
  * Maps the source address of a datagram to the address that its sender advertises. The two can differ, for example if
  * the peer is behind NAT or has several network interfaces.
  *
- * Protocols know a peer by its advertised address. The node sends a probe to this address. If the answer comes from
- * another address, the node records it as the peer's source address. If no node has ever answered at the advertised
- * address, the node sends datagrams to the source address instead. This module calls such a path a detour.
+ * Protocols know a peer by its advertised address. Suppose that a peer advertises 10.0.0.5:7946, but its datagrams come
+ * from the source 192.0.2.1:4000. There are two cases:
+ *
+ * - A probe to 10.0.0.5:7946 is answered from the source. The node then treats datagrams from that source as the
+ *   peer's, and keeps sending to the advertised address.
+ * - No answer has ever come for 10.0.0.5:7946, so the peer is "missing". The node then asks unknown sources which
+ *   address they advertise. When 192.0.2.1:4000 names the missing address, the node sends the peer's datagrams to that
+ *   source from then on. This is called a detour.
  */
 import type { Address } from "../../../Address.ts"
 

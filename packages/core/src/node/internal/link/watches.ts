@@ -1,10 +1,15 @@
 /**
- * Detects quickly that the process of a member has ended. A watch is an idle TCP connection to the member, which the
- * member's operating system closes when the process ends. The membership protocol opens watches through
- * `DirectoryContext.watch`.
+ * Detects quickly that the process of a member has ended. A watch is an idle TCP connection to the member. The
+ * membership protocol opens watches through `DirectoryContext.watch`, and gets these events:
  *
- * A watch carries no messages, because a firewall that rejects TCP answers any byte with a reset. That reset would look
- * like the end of the process.
+ * - `Opened`: the handshake has succeeded.
+ * - `Closed`: the other side has closed the connection, as the operating system does when a process ends.
+ * - `Refused`: the member's port is closed, or another node uses it.
+ * - `Failed`: the watch has ended in a way that says nothing about the process.
+ *
+ * A firewall that rejects TCP answers any byte with a reset, which looks like the end of the process. So a watch
+ * carries no messages of protocols, only rare pings. If the connection is lost while a ping is unanswered, the event is
+ * `Failed` instead of `Closed`.
  */
 import * as Effect from "effect/Effect"
 import { constFalse } from "effect/Function"
@@ -45,9 +50,9 @@ export class Watches {
 
   watch(member: Peer, onEvent: (event: WatchEvent) => void): Timer {
     const eventOf = ({ isAbsent, kind }: End): WatchEvent => {
-      // Report a closed port as `Refused` only if the member has no watch on this node. The operating system closes all
-      // connections of an ended process. So if that watch is still open, the process runs, and only a proxy in front of
-      // it has gone.
+      // Report a closed port as `Refused` only if the member has no open watch on this node. Such a watch would have
+      // closed with the member's process. If it is still open, the process runs, and only a proxy in front of it has
+      // gone.
       if (isAbsent === true) return this.#isWatchedBy(member) ? "Failed" : "Refused"
       return connection.remote !== undefined && kind === "Lost" && !connection.awaitsAnswer ? "Closed" : "Failed"
     }
@@ -57,9 +62,9 @@ export class Watches {
         isBusy: constFalse,
         isLasting: true,
         onOpen: () => {
-          // Send a `Ping` now. A lost connection counts as the end of the process only if this side awaits no answer.
-          // Without the `Ping`, the connection would acknowledge the handshake 2 s later with a `Pong`, which awaits no
-          // answer. If a firewall replied to that `Pong` with a reset, the process would seem to have ended.
+          // Send a `Ping` now, which also serves as the answer to the last bytes of the handshake. Otherwise the
+          // connection would answer those bytes 2 s later with a `Pong`. Unlike a `Ping`, a `Pong` does not set
+          // `awaitsAnswer`. So if a firewall replied to it with a reset, `eventOf` would wrongly report `Closed`.
           connection.send(RecordType.Ping, empty)
           onEvent("Opened")
         },

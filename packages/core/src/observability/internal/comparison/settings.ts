@@ -103,8 +103,8 @@ const checkLoopback = (documents: Documents): Array<Status.Problem> => {
     documents.flatMap(({ name, problems }) => problems.filter(isAboutPath).flatMap(({ nodes }) => [name, ...nodes]))
   )
   // A node counts as unreachable if it has no live member on another machine, or if any report about a broken link
-  // involves it. Members on other machines alone do not prove that it can be reached, because it can join over the
-  // connections that it opens itself.
+  // involves it. The second test is needed because an unreachable node can still join members on other machines, over
+  // the connections that it opens itself.
   const isHidden = ({ members, name }: Status.Document) =>
     onBadLinks.has(name) || !members.some((one) => isLive(one) && remote.has(one.name))
   const hidden = documents.filter((document) => isLocal(document) && isSettled(document) && isHidden(document))
@@ -118,11 +118,12 @@ const checkLoopback = (documents: Documents): Array<Status.Problem> => {
 }
 
 /**
- * Finds the nodes that advertise an address at which they cannot be reached.
+ * Finds the nodes that advertise an address at which they cannot be reached. Such a node can still work over the
+ * connections that it opens itself, so its peers may report only blocked UDP.
  *
- * Such a node can still work over the connections that it opens itself, so its peers may report only blocked UDP. The
- * setting `ownsAddress: "no"` says that the advertised address is not the node's own, but that is also true of a
- * correctly configured node behind NAT. The difference is that the node behind NAT accepts connections from its peers.
+ * The setting `ownsAddress: "no"` says that the advertised address is not one of the node's own. That alone proves
+ * nothing, because it is also true of a correctly configured node behind NAT. But that node accepts connections from
+ * its peers, whereas a node with a wrong address gets none.
  */
 const checkAddresses = (documents: Documents): Array<Status.Problem> => {
   const problems = documents.flatMap(({ problems }) => problems)

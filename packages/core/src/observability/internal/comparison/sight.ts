@@ -13,9 +13,9 @@ const recentEvents = ({ events, writtenAt }: Status.Document) =>
   events.filter(({ at }) => writtenAt - at < settlingTime)
 
 /**
- * Returns the names of the members that a node sees. A suspected member counts only if the suspicion is recent.
- * Otherwise a split could go unnoticed, because the other side can stay suspected for a long time, and with the
- * membership protocol ClusterBus forever.
+ * Returns the names of the members that a node sees. A suspected member counts only if the suspicion is recent. After a
+ * split, the members on the other side can stay suspected for a long time, and with the membership protocol ClusterBus
+ * forever. If they counted, the split would go unnoticed.
  */
 const seenBy = (document: Status.Document): ReadonlySet<string> => {
   const recent = new Set(recentEvents(document).filter(({ kind }) => kind === "Suspected").map(({ node }) => node))

@@ -15,7 +15,9 @@ export interface Reading {
   readonly isDirect: boolean
 }
 
-/** Minimum time between the two readings that show the speed of a member's clock, in milliseconds. */
+/**
+ * Minimum time between the two readings from which the origin derives how fast a member's clock runs, in milliseconds.
+ */
 const minBaseline = 250
 
 /** A measurement does not wait longer than this for the second reading, in milliseconds. */
@@ -84,8 +86,9 @@ export class Arrival {
   }
 
   /**
-   * Whether the origin should measure the round trip again at once. The canary and its ack together have made one round
-   * trip. If the query took over 25% longer than that, it has probably waited for a busy process.
+   * Whether the origin should measure the round trip again at once. The canary and its ack have already made the trip
+   * to the member and back, so a query should take no longer. If even the fastest query took over 25% longer, it has
+   * probably waited for a busy process.
    */
   get isDoubtful(): boolean {
     return this.#readings.length < maxRepeats && (this.#roundTrip() ?? 0) > 1.25 * this.#confirmedAt!
@@ -98,8 +101,9 @@ export class Arrival {
     const prompt = this.#prompt()
     if (prompt.length === 0) return 0
     const { askedAt, held } = prompt[0]!
-    // The baseline is the time between two readings. Make it as long as `held`, which is how far back the estimate must
-    // extrapolate, because a shorter baseline would magnify the jitter of the network.
+    // The baseline is the time between two readings. Make it as long as `held`, within its bounds. For example, if the
+    // member has had the canary for 1 s at the first reading, the estimate extrapolates 1 s back. Readings that are
+    // only 100 ms apart would magnify the jitter of the network ten times.
     const baseline = Math.min(maxBaseline, Math.max(minBaseline, held))
     const dueAt = Math.max(this.#confirmedAt!, askedAt + baseline)
     if (prompt.at(-1)!.askedAt >= dueAt) return Infinity

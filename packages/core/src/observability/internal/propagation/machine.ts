@@ -33,9 +33,11 @@ export interface Options {
 const minSpacing = 1000
 
 /**
- * In a cluster with more members than this, each member sends its ack only with a probability, so that the origin gets
- * about this many. A larger burst of acks would queue up and distort the times, and a forged canary would flood its
- * supposed origin. The origin queries the other members at its own pace.
+ * The origin should get about this many acks at most. For example, each of 1280 members sends its ack with a
+ * probability of 10%, and the origin queries the others at its own pace.
+ *
+ * A larger burst of acks would queue up and distort the times. It would also let an attacker flood a node by forging a
+ * canary in its name.
  */
 const maxAcks = 128
 
@@ -59,7 +61,7 @@ export class PropagationMachine implements KernelMachine<Message> {
   #running: Measurement | undefined
   #waiting: Array<(result: Summary) => void> = []
   #latest: { readonly startedAt: number; readonly result: Summary } | undefined
-  /** The time of the last periodic canary from a node whose name sorts before the name of this node. */
+  /** The time of the last periodic canary from a node with a lower name, which is one that sorts before this node's. */
   #outrankedAt = -Infinity
 
   constructor(context: KernelContext<Message>, options: Options) {

@@ -46,9 +46,9 @@ const minPause = 10
 const maxPause = 60
 
 /**
- * After a session with refused entries, the node also waits before it compares the collection with any other peer. This
- * constant is the wait per transferred entry, in milliseconds. It limits useless sessions to about a tenth of the
- * node's time.
+ * After a session with refused entries, the node also waits before it compares the collection with any other peer,
+ * because that session would probably transfer refused entries too. The wait is this many milliseconds for each entry
+ * that the session has transferred. Such useless sessions then take about a tenth of the node's time at most.
  */
 const pauseOfEntry = 0.1
 
@@ -190,10 +190,12 @@ export class AntiEntropy {
   }
 
   /**
-   * Called when a member is reported alive. Allows new sessions with peers that have equal entries but a different
-   * version vector. Such sessions may be useful now. A node adopts the times in a peer's vector only if a second member
-   * confirms them, and the new member may be that second member. But it can confirm only the vectors that arrive after
-   * it has appeared, so the vectors must be sent again.
+   * Called when a member is reported alive. Clears `#equalPairs`, so that this node again opens sessions with peers
+   * that have equal entries but a different version vector.
+   *
+   * Such a session can now make the vectors equal. A node adopts the times in a peer's vector only if a second member
+   * confirms them, and the new member may be that second member. The peer must send its vector again, because a member
+   * can confirm only the vectors that arrive after it has appeared.
    */
   onAlive(): void {
     this.#equalPairs.clear()

@@ -109,9 +109,9 @@ export class Responder {
     const { instance, missed } = collection.entries.index
     const received = message.versions && collection.readVersions(message.versions, from.id)
     if (message.versions !== undefined && received === undefined) return undefined
-    // The peer omits the rows of its version vector that were equal at both nodes, and this node fills them in from its
-    // own vector. If this node's rows have changed during the session, that fails: `theirs` is undefined, and a later
-    // session transfers the vector.
+    // The peer omits the rows of its version vector that were equal at both nodes when the session began. This node
+    // fills them in from its own vector, and checks the result against the peer's hash. If those rows have changed
+    // during the session, the check fails and `theirs` is undefined. A later session then transfers the vector.
     const theirs = received && completeVersions(received, message.versionsHash, collection.writes.committed)
     if (theirs !== undefined) {
       const watermark = timeOfField(message.watermark)

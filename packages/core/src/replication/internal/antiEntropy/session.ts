@@ -12,14 +12,21 @@
  *                       <-   SessionClosed
  * ```
  *
- * 1. `SessionOpen`: both nodes exchange their version vectors. If they have the same entries, each node takes over the
- *    version vector of the other, and the session ends.
+ * 1. `SessionOpen`: both nodes exchange their version vectors, which say which writes each node has observed. If they
+ *    have the same entries, each node takes over the version vector of the other, and the session ends.
  * 2. `ReconcileRequest`: the nodes compare their entries, and each sends the entries that the other lacks
- *    (`reconciliation/session.ts`). If a node receives an entry that it has already deleted, it reports the delete to
- *    the sender: see `../deletes/tombstoneCollector.ts`.
- * 3. `SessionClose`: each node takes over the version vector that the other node had at the start. A node does this
- *    only if it has accepted all entries, and if the other node has not removed any tombstones during the session.
- *    Without these conditions, a node could take over the vector although it still lacks some writes.
+ *    (`reconciliation/session.ts`). If a node receives an entry that it has already deleted, it answers with a
+ *    *report*, a tombstone that makes the sender drop the entry (`../deletes/tombstoneCollector.ts`).
+ * 3. `SessionClose`: a node that has received everything takes over the version vector that the other node had at the
+ *    start.
+ *
+ * Step 3 must not make a node claim a write that it lacks. For example, the peer has a tombstone at the start, but
+ * removes it before this node has requested it. This node then keeps the deleted entry, and must not record the delete
+ * as observed. So a node takes over the vector only if it has accepted all entries, and if the other node has removed
+ * no tombstones during the session.
+ *
+ * A session has one of three *modes*: this node only sends entries (`push`), only receives them (`pull`), or does both
+ * (`pushPull`).
  */
 import { chunkSize } from "../../../node/Protocol.ts"
 import { EntryPacker } from "../../../reconciliation/entryPacker.ts"
@@ -256,8 +263,9 @@ export class Session {
     const isPeerBehind = !theirs.versions.holds(this.#versions, collection.tombstones.watermark)
     if (isPeerBehind && this.#reconciliation.mode === "push") this.#reconciliation.mode = "pushPull"
     if (this.#isModeFixed) return
-    // Compare in both directions if the peer has observed writes that this node lacks. The peer may have deleted some
-    // of this node's entries, and this node finds out only by sending them. A node without entries must also pull.
+    // Switch to `pushPull` in two more cases. If the peer has observed writes that this node lacks, those writes may
+    // have deleted entries of this node, and the peer reports a delete only when this node sends the entry. And if this
+    // node has no entries, a `push` alone would transfer nothing.
     const isBehind = !collection.writes.observed.holds(theirs.versions, theirs.watermark)
     const isEmpty = this.#reconciliation.mode === "push" && collection.entries.index.size === 0
     if (isBehind || isEmpty) this.#reconciliation.mode = "pushPull"

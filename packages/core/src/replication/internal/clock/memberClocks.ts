@@ -2,15 +2,19 @@
  * Decides which time a node uses for its writes, and for checking writes from other nodes. A node uses its own wall
  * clock, unless the clocks of the members show that it is wrong.
  *
- * Each `ReplicaSummary` contains the time of the sender's wall clock. If a node's own clock differs from the median of
- * these clocks by more than half of `maxClockSkew`, the node uses the median. This way, a node with a wrong clock can
- * still exchange writes with others. With three or more clocks, a single wrong clock does not determine the median.
+ * Members regularly send each other the time of their wall clocks, in the message `ReplicaSummary`. If a node's own
+ * clock differs from the median of these clocks by more than half of `maxClockSkew`, the node uses the median. For
+ * example, the clocks of three nodes show 12:00, 12:00 and 15:00. The third node then uses 12:00, so that the others do
+ * not refuse its writes as coming from the future.
  *
- * A clock is *tentative* until it agrees with the clocks of other nodes. A clock becomes tentative again when it is set
- * to a time that no other clock shows. Tentative clocks count only if there are too few confirmed ones. A two-node
- * cluster therefore follows the older node's clock, or the clock that was not adjusted. If the clocks are split evenly
- * between two times, the nodes use the later time. Clocks are more often behind than ahead, because many computers boot
- * without the correct time.
+ * With only two nodes, the median cannot tell which clock is wrong. So the nodes prefer *confirmed* clocks to
+ * *tentative* ones, which count only if there are too few confirmed clocks. A clock is tentative after the start of its
+ * node, and after it was set to a time that no other clock shows. It becomes confirmed when it agrees with the other
+ * clocks, or when too few members report their times within `sampleTimeout`. A two-node cluster therefore follows the
+ * older node's clock, or the clock that was not adjusted.
+ *
+ * If the clocks that count are split evenly between two times, the nodes use the later time. Clocks are more often
+ * behind than ahead, because many computers boot without the correct time.
  *
  * This module stores each clock as an offset from this node's monotonic clock, in milliseconds.
  */

@@ -66,9 +66,9 @@ export class ReplicaClock {
   }
 
   /**
-   * Returns whether a time is so far ahead that it must come from a wrong clock. A correct clock can be ahead by up to
-   * twice `maxClockSkew`: a member's wall clock can be ahead by that much, and the member also accepts and follows
-   * times that are ahead of its wall clock by that much again.
+   * Returns whether a time is more than twice `maxClockSkew` ahead, so that it must come from a wrong clock. Smaller
+   * differences can be legitimate. For example, with a `maxClockSkew` of one minute, a member's wall clock may be a
+   * minute ahead of this node. That member accepts and follows times that are another minute ahead of its own clock.
    */
   isWrong(time: Time): boolean {
     return ahead(time, this.now) > 2 * this.#maxSkew

@@ -313,10 +313,11 @@ export class CollectionDriver {
   }
 
   /**
-   * Frees the space that ended processes take. The function removes their rows from the version vector. In a CRDT, it
-   * also takes the next step of their retirement (`retirement.ts`): it writes a *seal*, which tells old replicas to
-   * stop writing, or finally removes their metadata. The function ignores the size limit when it writes, because a full
-   * CRDT must be able to shrink.
+   * Frees the space that ended processes take, by removing their rows from the version vector.
+   *
+   * In a CRDT, the function also takes the next step of their retirement (`retirement.ts`). The first step writes a
+   * *seal*, which tells old replicas to stop writing, and the last step removes their metadata. These writes ignore the
+   * size limit, because a full CRDT must be able to shrink.
    */
   retire(): void {
     const { entries, pruning, kind, limits, retirement } = this.collection

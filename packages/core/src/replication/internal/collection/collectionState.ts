@@ -2,9 +2,19 @@
  * The state of a collection: its entries, the writes that this node has observed, and the merge rules for writes from
  * peers.
  *
- * Each process writes as a *replica* with its own id, which consists of the node's name and an incarnation. New writes
- * spread as rumors, and anti-entropy sessions repair losses. The *watermark* is the time of the latest removed
- * tombstone. The rules for deleted entries are in `../deletes/tombstoneCollector.ts`.
+ * Each process writes as a *replica* with its own id, which consists of the node's name and an incarnation. A write
+ * reaches this node in a rumor (`receiveRumor`), or, if the rumor was lost, in an anti-entropy session
+ * (`receiveEntry`). In a map, the later of two writes to a key wins. In a CRDT, the two states are merged.
+ *
+ * Two situations need more than that:
+ *
+ * - **A deleted entry returns.** A peer that has missed a delete sends the old entry, after this node has removed the
+ *   tombstone. This node recognizes the entry as deleted (`../deletes/tombstoneCollector.ts`), and the peer gets a
+ *   *report*: a tombstone with exactly the version of the entry. The *watermark* is the time of the latest removed
+ *   tombstone.
+ * - **This node's clock was wrong.** For example, the clock was an hour ahead, and the peers refuse the node's writes.
+ *   When the node finds out, it writes these entries again with corrected times, under a new replica id
+ *   (`rewriteTimestamps`).
  */
 import type { State } from "../../../crdt/state.ts"
 import type { States } from "../../../crdt/states.ts"
@@ -102,9 +112,11 @@ export class CollectionState {
   readonly #firstReplica: ReplicaId
   readonly #publish: (batch: Uint8Array) => void
   /**
-   * {@link rewriteTimestamps} rewrites entries under a new replica id. This map links each former id to the last of the
-   * new writes. The application may still wait for a write of the former replica to become *stable*, which means that
-   * all live members have it. If that write is later than `after`, it counts as stable as soon as the linked write is.
+   * For each replica id that {@link rewriteTimestamps} has replaced: the last write under the new id.
+   *
+   * The application may be waiting for a write under the former id to become *stable*, which means that all live
+   * members have it. If that write is later than `after`, it was rewritten, and the application waits for the write in
+   * this map instead.
    */
   readonly #successors = new RecentMap<string, Dot & { readonly after: Time }>(maxSuccessors)
   readonly #known: KnownReplicas = {
@@ -124,10 +136,10 @@ export class CollectionState {
     this.limits = limits
     this.entries = new Entries(name, kind, limits, context.random, context.clock)
     this.writes = new ObservedWrites(isDurable)
-    // A map with deletes keeps more rows of ended processes in its version vector, so that it does not mistake their
-    // late writes for deleted ones. A durable map that has never been compared with a peer keeps these rows too, even
-    // without deletes. Its node may be running alone on a copy of a store, and may later delete a key and then meet the
-    // original cluster.
+    // The version vector has a row for each process that has written. Without its row, a late write of an ended process
+    // can be mistaken for a deleted one, so a map with deletes keeps more of these rows. A durable map that has never
+    // been compared with a peer keeps them too, even without deletes. Its node may be running alone on a copy of a
+    // store, and may later delete a key and then meet the original cluster.
     const mayBeCopy = (): boolean => isDurable && this.entries.isMap && !this.pruning.hasCompared
     this.pruning = new VectorPruning(context, this.writes, () => this.hasDeletes || mayBeCopy())
     const onCommitted = (versions: VersionVector): void => {
@@ -232,8 +244,9 @@ export class CollectionState {
       time = next(time, Math.min(millis - ahead, now.millis))
       this.#put(id, versioned(time, this.replica, value, lifetime))
     }
-    // Record one more write, which represents all corrected ones. The application may still be waiting for the writes
-    // of the former replica to become stable, and now waits for this write instead.
+    // Record one more write, which has no entry and is later than all corrected ones. A member that has observed it has
+    // all corrected writes. So an application that waits for a former write to become stable now waits for this write
+    // instead.
     time = next(time, now.millis)
     this.recordWrite(time)
     this.batch.restart(time)
@@ -298,9 +311,11 @@ export class CollectionState {
   }
 
   /**
-   * Handles a peer's report that an entry was deleted. Usually this node drops the entry. But if this node wrote the
-   * entry while it was cut off from all peers, the peer cannot have known the entry, and the report is a mistake. The
-   * node then writes the entry again.
+   * Handles a peer's report that an entry was deleted, usually by dropping the entry.
+   *
+   * The report is a mistake if this node wrote the entry while it was cut off from all peers for longer than the
+   * retention. The peer cannot have known the entry, and takes it for deleted only because it is so old. In that case,
+   * this node writes the entry again with a new time.
    */
   #receiveReport(held: StoredEntry, from: string): Received {
     if (!this.#isOwn(held) || !this.pruning.isUnshared(held)) {
@@ -328,8 +343,8 @@ export class CollectionState {
   }
 
   /**
-   * Returns whether another node has written the entry with a wrong clock. That node will write the entry again with
-   * the correct time.
+   * Returns whether another node has written the entry with a clock that was far ahead. A write with an earlier time
+   * may replace such an entry, because that node will write the entry again with the correct time.
    */
   #isFromFuture(entry: Dot): boolean {
     return entry.replica.node !== this.replica.node && this.#context.clock.isWrong(entry)
@@ -361,10 +376,10 @@ export class CollectionState {
   /**
    * Merges the CRDT state of a peer into this node's state.
    *
-   * There is one special case. A process takes its incarnation from its clock. If that clock is behind, the incarnation
-   * can be one that the cluster has already *retired*, so that merges ignore its writes (`retirement.ts`). The process
-   * may write before it meets a peer and finds out. The merge would lose those writes. So the node switches to a new
-   * incarnation, and repeats the writes under it.
+   * A merge could lose this node's own writes if its clock is behind. A process takes its incarnation from its clock,
+   * so the incarnation can then be one that the cluster has already *retired*. Merges ignore new writes of a retired
+   * incarnation (`retirement.ts`), but the process finds that out only when it first meets a peer. If it has written by
+   * then, the node switches to a new incarnation, and repeats the writes under the new one.
    */
   #mergeStates(states: States<unknown>, own: unknown, theirs: unknown): unknown {
     const merged = states.merge(own, theirs) as State<unknown>
@@ -404,8 +419,9 @@ export class CollectionState {
       return true
     }
     const { clock, now } = this.#context
-    // The store holds expiry times as wall-clock times. If the wall clock was set back, subtract the difference, so
-    // that the entries do not live longer.
+    // The store holds expiry times as wall-clock times, and `base` converts them to the monotonic clock. If the wall
+    // clock was set back, the entries would live longer. So subtract the amount by which the latest known timestamp is
+    // `ahead` of the wall clock.
     const ahead = Math.max(0, clock.last.millis - clock.now)
     const base = -clock.offset - ahead
     const dropped = unpackDropped(record, this.#known, base)
@@ -424,6 +440,8 @@ export class CollectionState {
     if (entry === undefined) return false
     clock.follow(entry)
     const { lifetime } = entry
+    // If the wall clock is ahead, the entry expires earlier here than at the peers. So keep its tombstone until a full
+    // time to live has passed (`settledAt`).
     const settled = lifetime === undefined || this.persistence === undefined
       ? lifetime
       : { ...lifetime, settledAt: now + lifetime.timeToLive }

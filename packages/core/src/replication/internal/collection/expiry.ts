@@ -2,9 +2,10 @@
  * Expiry of entries with a time to live.
  *
  * Expiry needs no messages. An entry is always sent with its remaining time to live, which each node counts down on its
- * own clock. An expired entry becomes a tombstone with the same version. Expiry does not change the hash that
- * reconciliation compares, so replicas count as equal even if one expires the entry slightly earlier. An expired entry
- * follows the usual rules for tombstones.
+ * own clock. An expired entry becomes a tombstone with the same version, and is later removed like any other tombstone.
+ *
+ * One node may expire an entry slightly earlier than another. Their copies still count as equal, because expiry does
+ * not change the hash by which nodes compare an entry.
  */
 import { Timers } from "../../../internal/timers.ts"
 
@@ -14,13 +15,17 @@ export interface Lifetime {
   /** The time at which the write expires, on this node's monotonic clock. */
   readonly expiresAt: number
   /**
-   * The time by which the write has certainly expired on all nodes. Default: `expiresAt`. After a restart, this time is
-   * later than `expiresAt`, because the remaining lifetime was derived from the wall clock, which may be wrong.
+   * The node keeps the tombstone of the expired write at least until this time, on its monotonic clock.
+   *
+   * The field is set only for a write that was loaded from a store, and is then one full time to live after the
+   * loading. A store holds `expiresAt` as a wall-clock time. If the wall clock is ahead, the write expires too early at
+   * this node, and its peers still have the live entry.
    */
   readonly settledAt?: number | undefined
   /**
-   * Whether the write has replaced an entry that had no time to live. Members that were absent may still have the
-   * replaced entry.
+   * Whether the write has replaced an entry that had no time to live. If so, the node still remembers the key as
+   * deleted after the write has expired and its tombstone is gone. Otherwise a member that was absent could bring the
+   * replaced entry back, because that entry never expires.
    */
   readonly shadowsPermanent?: boolean | undefined
 }

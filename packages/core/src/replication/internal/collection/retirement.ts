@@ -2,9 +2,12 @@
  * Retires the former writers of a CRDT, so that its state does not grow with each new process.
  *
  * Each process writes as a *replica*, whose *incarnation* is normally its start time. The state of a CRDT has metadata
- * for each replica. A *retirement* (`Crdt.retire`) removes the separate metadata of all incarnations below a bound. If
- * the retiring node lacks a write of these incarnations, that write is lost. So the nodes first make sure that they all
- * have these writes, in three steps. Any node can take each step, and several nodes can take it at once.
+ * for each replica. For example, after 20 deploys of three nodes, a counter holds the totals of 60 ended processes. A
+ * *retirement* (`Crdt.retire`) removes the separate metadata of all incarnations below a bound. In the example, it
+ * replaces the 60 totals with their sum.
+ *
+ * If the retiring node lacks a write of these incarnations, that write is lost. So the nodes first make sure that they
+ * all have these writes, in three steps. Any node can take each step, and several nodes can take it at once.
  *
  * 1. **Seal.** If the state has many former writers, a node adds a *seal* to the state. The seal announces that all
  *    incarnations below a bound must stop writing. A running process that sees the seal continues as a new replica
@@ -16,8 +19,9 @@
  * 3. **Retire.** The wait lasts for more than two retention periods. In the first, the seal reaches each writer. In the
  *    second, the last sealed write reaches each node. All nodes then calculate the same retirement.
  *
- * A node that is cut off for the whole wait loses the writes that it has not shared. Only counters take this risk to
- * stay small. Other CRDTs keep their former writers until they run out of space.
+ * A node that is cut off for the whole wait loses the writes that it has not shared. Because of this risk, only
+ * counters retire their former writers early. Other CRDTs begin a retirement only when they are about to run out of
+ * space.
  */
 import {
   digestBelow,
@@ -50,8 +54,8 @@ const stepsPerRetention = 8
 const maxMismatchTime = 60_000
 
 /**
- * A sealed process normally uses the current time as its new incarnation. If that time is below the bound of the seal,
- * the process chooses at random among this many incarnations from the bound on.
+ * A process whose incarnation is sealed needs a new one, and normally uses the current time. If that time is still
+ * below the bound of the seal, the process uses the bound plus a random number below this constant.
  */
 const incarnationSpread = 2 ** 24
 
@@ -95,9 +99,11 @@ export class Retirement {
 
   /**
    * Returns whether this process has written with an incarnation that `theirs` had already retired when the process
-   * started. That can happen if the clock of the process is behind. The result is true only while the collection has
-   * been open for less than the retention. A retirement takes longer than that, so any retirement that the node sees in
-   * this time was prepared without the writes of this process.
+   * started. That can happen if the clock of the process is behind.
+   *
+   * The state does not say when the retirement took place. But a retirement takes longer than the retention. So if this
+   * node has had the collection open for less than the retention, the retirement was prepared before this process
+   * wrote. After that time, the function cannot tell, and returns false.
    */
   hasRetiredId(replica: Replica, own: State<unknown>, theirs: State<unknown>): boolean {
     const { now, settings: { retention } } = this.#context
@@ -134,8 +140,9 @@ export class Retirement {
   #formerWriters({ context }: State<unknown>): ReadonlyArray<number> {
     const { clock, members, node } = this.#context
     const lowest = retiredBelow(context)
-    // Leave out incarnations in the future, unless such incarnations are already retired. A process that starts alone
-    // uses the current time as its incarnation, and a bound in the future would retire that process from its start.
+    // Leave out incarnations that are later than the current time, because the bound would then lie in the future. A
+    // process that starts without peers takes the current time as its incarnation, and would be retired from its start.
+    // If the retired range already reaches into the future, this precaution is useless, and there is no limit.
     const limit = lowest > clock.now ? maxIncarnation : clock.now
     return [...context.nodes].flatMap(([name, lives]) => {
       const incarnations = [...lives.keys()].sort((a, b) => a - b)
@@ -161,8 +168,9 @@ export class Retirement {
     const { now, random, settings: { retention } } = this.#context
     const former = this.#watched && compareSeals(this.#watched.seal, seal) === 0 ? this.#watched : undefined
     if (former?.seal.age === seal.age) return former
-    // The delay until this node raises the age grows with the time for which the process has run. A new process may end
-    // soon, and the time that it has waited would then be lost.
+    // Raising the age records in the shared state how long this node has waited. A new process does so after a few
+    // seconds, because it may end soon, and its waiting time would then be lost. The longer the process has run, the
+    // longer the delay.
     const step = Math.min(Math.max(firstStep, now - this.#openedAt), retention / stepsPerRetention)
     this.#watched = {
       seal,

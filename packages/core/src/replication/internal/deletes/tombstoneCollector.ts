@@ -1,14 +1,24 @@
 /**
  * Garbage collection of tombstones, and the rules that keep deleted keys from returning.
  *
- * **Why deleted keys do not return.** For each replica, the version vector V (`writes.observed`) contains the time up
- * to which this node has observed *all* writes. A write counts as observed if the node has it, has a later write to the
- * same key, or has already removed the key's tombstone. The watermark W is the time of the latest removed tombstone.
- * Three conditions together identify a deleted write ({@link TombstoneCollector.isDeleted}): V covers the write, the
- * write is not later than W, and this node has no entry for the key. This rule is correct even if a node was absent for
- * a long time. The rule never applies to a write that this node has not observed. For example, let V be 50 for replica
- * A, and let W be 40. A peer sends a write of A with the time 30, for a key without an entry. This node has observed
- * that write and no longer has it, so the write was deleted. A write of A with the time 60 would be new.
+ * **The problem.** Node A writes a key, and node B gets the entry. While B is cut off, A deletes the key, and a minute
+ * later removes the tombstone. When B returns, it sends the old entry to A. A must recognize that entry as deleted,
+ * although the tombstone is gone.
+ *
+ * **How a node recognizes a deleted write.** The node keeps two records:
+ *
+ * - The version vector V (`writes.observed`) contains, for each replica, the time up to which this node has observed
+ *   *all* writes. A write counts as observed if the node has it, has a later write to the same key, or has already
+ *   removed the key's tombstone.
+ * - The watermark W is the time of the latest removed tombstone.
+ *
+ * A write was deleted if V covers it, it is not later than W, and this node has no entry for its key
+ * ({@link TombstoneCollector.isDeleted}). For example, let V be 50 for replica A, and let W be 40. A peer sends a write
+ * of A with the time 30, for a key without an entry. This node has observed that write and no longer has it, so the
+ * write was deleted. A write of A with the time 60 would be new, because this node has not observed it. The rule is
+ * correct however long the peer was absent.
+ *
+ * **How the peer learns of the delete.**
  *
  * 1. A node does not accept a write that it recognizes as deleted. If a peer sends such a write in a session, the node
  *    *reports the delete*: it answers with a tombstone that has the same version as the write. Other tombstones never
@@ -20,21 +30,25 @@
  *    ({@link TombstoneCollector.mayBeDeleted}).
  *
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
- * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
- * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). A tombstone that fails this condition
- * stays until the retention period ends or the map is full. A full map removes such a tombstone because it would
- * otherwise refuse entries, and V could then never advance.
+ * full. It asks no other member. The removal is safe if the tombstone is *settled*: V covers the tombstone and the
+ * write that it has replaced ({@link TombstoneCollector.isSettled}). An unsettled tombstone stays until the retention
+ * period ends or the map is full. A full map has to remove it, because the map would otherwise refuse entries, and V
+ * could then never advance.
  *
- * A tombstone does not name the write that it has replaced, so a node that never had this write cannot check the
- * condition. Each node therefore also remembers its latest deletes (`rememberedDeletes.ts`). An earlier write to such a
- * key counts as deleted, as if the tombstone were still there.
+ * A tombstone does not name the write that it has replaced, so a node that never had this write cannot check whether V
+ * covers it. Each node therefore also remembers the keys and versions of its latest deletes (`rememberedDeletes.ts`).
+ * An earlier write to such a key counts as deleted, as if the tombstone were still there.
  *
- * **Why no live key is deleted.** A single report of a delete makes a node drop its entry, so V must never cover a
- * write that the node has not observed. Each commit stores V together with the entries, so an old copy of a store has
- * an equally old V. Each process writes under a new replica id. So even if two processes start from the same store, the
- * writes of one never make V cover the writes of the other. A store that has lost entries loses its V too. The one
- * exception is the floor of V, a single time that replaces the rows of former writers: see
- * `../versions/vectorPruning.ts`.
+ * **Why no live key is deleted.** A single report of a delete makes a node drop its entry. If V covered a write that
+ * the node has not observed, the node could report a live entry as deleted. Three measures prevent that:
+ *
+ * - Each commit stores V together with the entries, so an old copy of a store has an equally old V.
+ * - Each process writes under a new replica id. So even if two processes start from the same store, the writes of one
+ *   never make V cover the writes of the other.
+ * - If a store has lost entries, the node discards the stored V.
+ *
+ * One risk remains. To stay small, V replaces the rows of former writers with a single time, the *floor*. The floor
+ * also covers old writes that never reached the node (`../versions/vectorPruning.ts`).
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "../clock/timestamp.ts"
@@ -136,7 +150,10 @@ export class TombstoneCollector {
     return !isAfter(write, this.watermark) && writes.observed.covers(write.replica.key, write)
   }
 
-  /** Returns whether an entry from a peer was probably deleted, although this node has never observed it. */
+  /**
+   * Returns whether to postpone an entry from a peer, because it was probably deleted (rule 3 at the top of this file).
+   * This node has never observed the entry, but a third member has, and tombstones up to its time have been removed.
+   */
   mayBeDeleted(key: Uint8Array, entry: VersionedValue, peer: string): boolean {
     const { entries, writes } = this.#parts
     if (entry.value === undefined || isAfter(entry, this.watermark) || entries.get(idOf(key)) !== undefined) {
@@ -145,8 +162,8 @@ export class TombstoneCollector {
     if (writes.observed.covers(entry.replica.key, entry) || !writes.isReported(entry, peer)) return false
     const { now, settings: { antiEntropy } } = this.#context
     const former = this.#doubted.get(peer)
-    // Continue the wait that began with an earlier entry of this peer, even after a long pause. In a large cluster, the
-    // same two nodes compare their data only rarely.
+    // All doubtful entries of a peer share one wait, which starts again only after 100 intervals without such an entry.
+    // That limit is so high because, in a large cluster, the same two nodes compare their data only rarely.
     const since = former !== undefined && now - former.last < 100 * antiEntropy.interval ? former.since : now
     this.#doubted.set(peer, { since, last: now })
     // Wait only for a limited time, because the third member may be unable to reach the peer. This node then accepts
@@ -233,8 +250,8 @@ export class TombstoneCollector {
       if (count >= limit) break
       if ((tombstone.lifetime?.settledAt ?? 0) > this.#context.now || !canGo(tombstone)) continue
       this.watermark = timeOf(later(this.watermark, tombstone))
-      // Remember the delete. That is unnecessary only if the entry has expired, and so has every entry that it
-      // replaced.
+      // Remember the delete, so that an older entry of the key cannot return. Only a settled tombstone of an expired
+      // entry needs no such record, provided that the entries which it replaced had a time to live too.
       if (tombstone.lifetime === undefined || tombstone.lifetime.shadowsPermanent || !this.isSettled(tombstone)) {
         this.remembered.add(tombstone.id, tombstone.versioned)
       }
@@ -249,8 +266,9 @@ export class TombstoneCollector {
   }
 
   /**
-   * If a peer's tombstone is older than the retention, treats the tombstone as already removed instead of storing it,
-   * because the peer is about to remove it too. Returns true in that case. Call it only for a key without an entry.
+   * Returns whether this node skips a tombstone from a peer, because the tombstone is older than the retention. The
+   * peer is about to remove it, so this node treats it as already removed instead of storing it. Call the function only
+   * for a key without an entry.
    */
   skip(id: string, tombstone: VersionedValue): boolean {
     if (!isAfter(this.oldest, tombstone)) return false
@@ -336,9 +354,9 @@ export class TombstoneCollector {
     const { oldest } = this
     if (isZero(oldest)) return
     for (const { entry, id } of this.dropped.expire(oldest, now)) this.remembered.add(id, entry)
-    // An entry with a time to live is old only if it has also expired before `cutoff + maxTombstoneAge`, which is
-    // roughly now. That limit is derived from the cutoff, so all nodes select the same expired entries, no matter when
-    // they sweep.
+    // The tombstone of an entry with a time to live is old only if the entry has also expired by about now. "Now" is
+    // calculated from the cutoff (`cutoff + maxTombstoneAge`) instead of being read from the clock, so that all nodes
+    // select the same entries, no matter when they sweep.
     const isOld = ({ lifetime, millis }: StoredEntry) =>
       millis < cutoff && millis + (lifetime?.timeToLive ?? 0) < cutoff + maxTombstoneAge
     this.#collectInSteps((tombstone) => isOld(tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
@@ -349,9 +367,11 @@ export class TombstoneCollector {
   }
 
   /**
-   * Returns the Unix time before which tombstones are old. This time advances in fixed steps (7.5 s by default). Nodes
-   * with slightly different clocks thus get the same result, remove the same tombstones, and keep equal copies. If the
-   * watermark shows that peers have already removed later tombstones, this node's clock is behind. The node then
+   * Returns the Unix time before which tombstones are old: `maxTombstoneAge` ago, rounded down to a multiple of a fixed
+   * step (7.5 s by default). Because of the rounding, nodes with slightly different clocks get the same result, remove
+   * the same tombstones, and keep equal copies.
+   *
+   * If the watermark shows that peers have already removed later tombstones, this node's clock is behind. The node then
    * advances the result to match, but by at most two steps.
    */
   cutoff(): number {

@@ -2,8 +2,10 @@
  * Tracks the writes of one replica for which the application waits, until they are *stable*: all live members have
  * acknowledged them. `stability.ts` describes the protocol.
  *
- * At first, the node asks the members to acknowledge only the oldest awaited write. A member acknowledges all writes of
- * the replica that it has, including later ones. So several concurrent waits share their messages.
+ * Concurrent waits share their messages. For example, the application waits for the writes at the times 10, 20 and 30.
+ * The node asks the members only for the oldest one. Each member answers with the time up to which it has all writes of
+ * the replica. If all members answer 30, all three waits end. Otherwise the node then asks for the oldest write that is
+ * not yet stable.
  */
 import type { LaggingMember } from "../../errors.ts"
 import { earlier, isAfter, type Time, zero } from "../clock/timestamp.ts"

@@ -1,11 +1,14 @@
 /**
  * A lock file, which prevents a second process from opening the same files.
  *
- * The file contains the pid and the start time of the process that holds the lock. A new process checks in `/proc`
- * whether the holder is still running. The start time distinguishes processes that have the same pid. If the holder
- * runs in another container or on another computer, or if the system has no `/proc`, this check is impossible. The new
- * process then watches the lock file for `staleAfter` milliseconds, because a running holder touches the file once per
- * `touchInterval`.
+ * A process that crashes leaves its lock file behind. So a new process that finds the file must decide whether the
+ * holder is still running. There are two ways:
+ *
+ * - The file contains the pid and the start time of the holder, and the new process looks for them in `/proc`. The
+ *   start time distinguishes processes that have the same pid.
+ * - That check is impossible if the holder runs in another container or on another computer, or if the system has no
+ *   `/proc`. The new process then watches the file for `staleAfter` milliseconds. A running holder touches the file
+ *   once per `touchInterval`, so a file that does not change is stale, and the new process replaces it.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -87,7 +90,8 @@ export const make = Effect.fnUntraced(
     /** Whether the process that holds the lock still runs. Undefined if `/proc` cannot tell. */
     const isAlive = Effect.fnUntraced(function*(found: string) {
       const [other, inode, system, pid, start] = found.split("\n")
-      // the lock is not valid if the file was copied together with its directory
+      // The lock file contains its own inode number. If the numbers differ, the file was copied together with its
+      // directory, and the holder has locked only the original.
       if (inode !== undefined && inode !== inodeOf(yield* info)) return false
       if (Option.isNone(self) || system !== self.value.system || pid === undefined) return undefined
       if (pid === self.value.pid && start === self.value.start) return held.has(other!)

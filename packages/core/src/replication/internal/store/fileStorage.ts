@@ -214,8 +214,9 @@ export const make = Effect.fnUntraced(function*(
           yield* Effect.uninterruptible(file.writeAll(frame))
           size += frame.length
         }
-        // Always flush a snapshot, even if `isFlushed` is false. The logs that it replaces may already be on the disk,
-        // and they are removed afterwards.
+        // Always flush a snapshot, even if `isFlushed` is false. The logs that it replaces are removed afterwards.
+        // Without the flush, a loss of power could lose the snapshot too, and with it commits that were already safe on
+        // the disk.
         yield* file.sync
       })).pipe(Effect.onError(() => Effect.ignore(fs.remove(temporary))))
       yield* fs.rename(temporary, pathOf(snapshotName(number)))

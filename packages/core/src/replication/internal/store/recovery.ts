@@ -1,8 +1,15 @@
 /**
- * Restores the contents of a collection from the latest intact snapshot, and from the commits after it. Uses all data
- * that are intact, and reports everything that is missing or damaged. Logs and snapshots consist of *frames*, which are
- * records with a checksum (`frames.ts`). In a log, each frame holds one commit, also called a *batch*. The last frame
- * of a log file is the *end mark*, which proves that nothing was cut off.
+ * Restores the contents of a collection from its store. The recovery uses all data that are intact, and reports
+ * everything that is missing or damaged.
+ *
+ * A store consists of snapshots and logs. For example, it has a snapshot of the commits 1 to 100, and a log with the
+ * commits 101 to 130. The recovery loads the snapshot, and then applies the 30 commits. If the power failed during
+ * commit 130, only the end of the log is lost, and the result is the consistent state after commit 129. If commit 110
+ * is unreadable instead, the recovery still applies the later commits, but reports damage.
+ *
+ * Logs and snapshots consist of *frames*, which are records with a checksum (`frames.ts`). In a log, each frame holds
+ * one commit, also called a *batch*. The last frame of a log file is the *end mark*, which proves that nothing was cut
+ * off. A log in a `KeyValueStore` holds only one commit, and has no end mark.
  */
 import { Malformed } from "../../../internal/bytes.ts"
 import { isReadable, storeVersion } from "../../../internal/formatVersion.ts"

@@ -116,8 +116,9 @@ export const open = Effect.fnUntraced(function*<E>(
   const damage = losses.filter(({ isTail }) => !isTail)
   if (damage.length > 0) {
     yield* onDamage(losses)
-    // Mark the contents as damaged, so that the rewritten snapshot says that its metadata may describe lost entries.
-    // The process may exit before it commits new metadata.
+    // Mark the contents as damaged. Their metadata say which writes the store has, and may now include lost ones. The
+    // mark goes into the rewritten snapshot, so that the next process distrusts the metadata too, in case this process
+    // exits before it has committed new metadata.
     contents.isDamaged = true
   }
 

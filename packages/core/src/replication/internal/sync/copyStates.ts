@@ -49,10 +49,12 @@ export class CopyStates {
   }
 
   /**
-   * Returns the digest of this node's copy. The digest is the summary that anti-entropy uses (hashes of the name, the
-   * entries and the version vector), with one change: the hash of the version vector is replaced by the watermark,
-   * which is the time of the latest removed tombstone. The vector is left out because vectors can stay different
-   * although the entries are equal. The watermark shows whether one copy knows of more deletes than the other.
+   * Returns the digest of this node's copy. The digest has three parts: a hash of the name, a checksum of the entries,
+   * and the watermark. The watermark is the time of the latest removed tombstone, and shows whether one copy knows of
+   * more deletes than the other.
+   *
+   * The first two parts come from `summaryOf`. Its last four bytes, the hash of the version vector, are cut off,
+   * because vectors can stay different although the entries are equal.
    */
   #digestOf(name: string): Uint8Array | undefined {
     const collection = this.#loaded(name)

@@ -35,9 +35,11 @@ export const makeLocalCopies = Effect.gen(function*() {
   const rejoined = within(rejoinTimeout, Effect.ignore(membership.awaitMembers(2)))
   const gates = new Map<string, SyncGate>()
   /**
-   * How often this node has told a member the state of each collection. A stopping node may hand its data over early,
-   * while other layers close, and repeats the handoff if `revision` has changed since then. The count is part of
-   * `revision`, because a member that was told that this node stays may have handed over its own data.
+   * How often this node has told a member the state of each collection. The count is part of the handoff's `revision`.
+   *
+   * A stopping node may hand its data over early, while other layers close, and repeats the handoff if `revision` has
+   * changed since then. An answer must cause such a repetition: the member that has asked may have been told that this
+   * node stays, and may then have handed its own data to this node.
    */
   const answers = new WeakMap<SyncGate, number>()
   /** The collections that are closing or closed. Usually the node leaves soon afterwards. */

@@ -82,13 +82,15 @@ export class ObservedWrites {
    * Returns the part of a peer's version vector that this node can trust. Call it after a session in which this node
    * has accepted all of the peer's entries.
    *
-   * Members do not lie, but a vector can be wrong. Its *floor* is a single time that replaces the rows of former
-   * writers (`vectorPruning.ts`), and it also covers old writes that the peer has never received. A node that adopted
-   * such a vector would report live entries as deleted, and would pass the mistake on. This node therefore accepts a
-   * time only if a second member has reported the same time or a later one.
+   * The node trusts a time if a second member has reported the same time or a later one. For example, if the peer
+   * reports 90 for a replica, and another member has reported 70, the result is 70.
    *
-   * Sometimes no second member can confirm a time. The vector would then never advance, and a deleted key could return.
-   * So the node accepts a time from the peer alone in these cases, unless the time is in the future:
+   * The check is necessary because a vector can cover writes that the peer has never received: the peer replaces the
+   * rows of former writers with a single time, the *floor*, which covers all older writes (`vectorPruning.ts`). A node
+   * that adopted such a vector would report live entries as deleted, and would pass the mistake on.
+   *
+   * In the following cases, there may be no second member to confirm a time. The vector would then never advance, and a
+   * deleted key could return. So the peer's report alone is enough, provided that the time is not in the future:
    *
    * - The time belongs to the peer's own writes.
    * - The writer is no longer a member, or is a former process of this node. The peer may then be the only node that

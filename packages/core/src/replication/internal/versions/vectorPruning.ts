@@ -9,10 +9,13 @@
  * prunes the rows that were older than the retention when the period began (`VersionVector.prune`). Nodes with equal
  * vectors get equal results, so they need no messages.
  *
- * The floor also covers old writes that the node has never received. If such a write arrives after all, the node can
- * mistake it for a deleted one. To make that rare, a map that has had deletes keeps the most recent of the rows that it
- * could prune. The setting `formerWriters` says how many. If the mistake still happens, `VectorPruning.isUnshared` lets
- * the writer notice and correct it.
+ * Pruning has a risk: the floor also covers old writes that the node has never received. In the example, `a` may have
+ * made another write at the time 15, while it was cut off. If that write arrives after the pruning, the node has
+ * apparently observed it, but has no entry for it. So the node can mistake the write for a deleted one.
+ *
+ * To make that rare, a map that has had deletes keeps the most recent of the rows that it could prune. The setting
+ * `formerWriters` says how many. If the mistake still happens, the writer notices it with `VectorPruning.isUnshared`,
+ * and writes the entry again.
  */
 import { atMillis, isAfter, later, type Time, zero } from "../clock/timestamp.ts"
 import type { ReplicaContext } from "../context.ts"

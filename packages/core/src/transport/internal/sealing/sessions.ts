@@ -12,9 +12,16 @@
  * the cluster key and the random session id. The timestamp is Unix time in microseconds, modulo 2^48. It grows with
  * each envelope, so it also serves as the nonce.
  *
- * An envelope is "fresh" if it is certainly not a replay. If the timestamp cannot rule out a replay, the node sends a
- * challenge with a random cookie, and the peer sends the cookie back as a proof. Challenges and proofs are control
- * messages, which have an odd timestamp.
+ * An attacker can record an envelope, and send it again later. So the receiver records the timestamps that it has
+ * accepted, and accepts each only once. An envelope that is certainly not a replay is "fresh".
+ *
+ * A restart loses these records. For example, this node starts at 12:00:00, and then gets an envelope with the
+ * timestamp 12:00:10. Clocks may differ by up to 30 s, so the envelope may have been sent at 11:59:40, and the previous
+ * process may have accepted it. The node therefore sends a "challenge" with a random cookie, and the peer sends the
+ * cookie back as a "proof". The proof shows the current time on the peer's clock. From that time, the node can tell
+ * which envelopes were sealed after its own start.
+ *
+ * Challenges and proofs are "control messages". They have odd timestamps, and all other envelopes have even ones.
  */
 import type { Clock } from "effect/Clock"
 import { timingSafeEqual } from "effect/crypto/Mac"
@@ -36,8 +43,8 @@ export const overhead = headerSize + tagSize
 export const cookieSize = 8
 
 /**
- * Whether an envelope contains a datagram or a control message. The last bit of the nonce encodes this, so an attacker
- * cannot pass off one as the other.
+ * Whether an envelope contains a datagram or a control message. The last bit of the timestamp says which. The timestamp
+ * is the nonce, so an envelope no longer decrypts if an attacker changes that bit.
  */
 export type Purpose = "data" | "control"
 
@@ -222,8 +229,9 @@ export class Sessions {
     const offset = session.offset ?? this.#wallClock() - now
     if (Math.abs(timestamp - offset - now) > tolerance) return "StaleClock"
     if (session.offset === undefined) {
-      // The peer's clock may be ahead by up to `tolerance`. So an envelope with a timestamp before `notBefore` may have
-      // been sent before this node began to record envelopes, and needs a challenge.
+      // Require a challenge unless the timestamp is at least `tolerance` later than the start of this node's records.
+      // The peer's clock may be ahead by that much, so an envelope with an earlier timestamp may be older than the
+      // records.
       const notBefore = offset + this.#completeSince + tolerance
       if (timestamp < notBefore || now < this.#completeSince + tolerance) return "Unproven"
       session.offset = offset
@@ -233,8 +241,9 @@ export class Sessions {
   }
 
   /**
-   * Returns whether a queued envelope was refused only because the proof took long to arrive. Such an envelope seems to
-   * have been sent after this process started, so it is no sign of an attack.
+   * Takes an envelope that has waited for a proof, and that `admit` has then refused. Returns whether the reason is
+   * only that the proof took long to arrive. Such an envelope seems to have been sent after this process started, so
+   * the caller does not report it as a replay.
    */
   isLate({ session: { notBefore, offset }, timestamp }: Opened): boolean {
     if (offset === undefined || timestamp - offset < this.#completeSince) return false
@@ -266,9 +275,9 @@ export class Sessions {
     const { challenge } = session
     if (challenge === undefined || now - challenge.at > challengeTimeout) return false
     if (!timingSafeEqual(challenge.cookie, cookie)) return false
-    // Calculate `notBefore` on the peer's clock. For example, this node may have been recording envelopes for 5 s when
-    // it made the challenge. The proof was sealed after the challenge, so any envelope that is at most 5 s older than
-    // the proof was sealed after the recording began. The replay window detects copies of such envelopes.
+    // Set `notBefore` to the start of this node's records, on the peer's clock. For example, the records began 5 s
+    // before the challenge. The proof was sealed after the challenge. So an envelope that is at most 5 s older than the
+    // proof was sealed after the records began, and the records show whether it is a replay.
     if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)
     session.offset = timestamp - now
     session.challenge = undefined
