@@ -1,4 +1,7 @@
-/** The steps of the demo: form, rumor, crash, pause and leave. Each row shows what the processes have reported. */
+/**
+ * The steps of the demo: it forms a cluster, spreads a rumor, crashes a process, pauses one, and lets one leave. The
+ * steps print a diagram in the terminal, whose rows show what the processes have reported.
+ */
 import type { Address } from "@effect-gossip/core/Address"
 import { CliError } from "effect/cli"
 import * as Effect from "effect/Effect"

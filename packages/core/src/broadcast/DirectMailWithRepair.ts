@@ -11,9 +11,10 @@
  *   travel on lasting connections instead of in datagrams.
  * - **Repair by lazy push** (as in Plumtree, Leitão et al. 2007): a node announces only the id of the rumor. This
  *   repairs a loss within about one round. `DirectMail` leaves the repair to anti-entropy, which takes seconds.
- * - **Zones**: an origin with a `zone` sends the payload to one node of each other zone, which passes it on there.
- *   Nodes announce the rumor in their own zone. One or two announcements enter each zone, in case that node has failed.
- *   Members without a zone get the rumor directly. A node that sees over 64 other zones ignores zones altogether.
+ * - **Zones**: an origin with a `zone` sends the payload to one node of each other zone, the gateway, which passes it
+ *   on there. Most announcements stay within a zone. But in case a gateway has failed, its zone also gets one or two
+ *   announcements from nodes in other zones. Members without a zone get the rumor directly. A node that sees over 64
+ *   other zones ignores zones altogether.
  *
  * @since 0.1.0
  */
@@ -39,9 +40,12 @@ export const Options = Schema.Struct({
    */
   fanOut: integer(64, { minimum: 0, maximum: 1000 }),
   /**
-   * Number of additional peers to which each node announces a rumor, 0 to 100. Default: 2. The total is
-   * `ceil(ln n) + extra` peers, or just 3 if the rumor was already pushed to all nodes. With a higher value, fewer
+   * Number of additional peers to which each node announces a rumor, 0 to 100. Default: 2. With a higher value, fewer
    * nodes miss a rumor when datagrams are lost.
+   *
+   * A node announces a rumor to `ceil(ln n) + extra` peers, where `n` is the number of nodes in the cluster, or in its
+   * zone. That number applies if the node had to request the rumor, if the rumor is too large to push, or if `fanOut`
+   * is 0. Otherwise the rumor was pushed to all nodes, and the node announces it to at most 3 peers.
    */
   extra: integer(2, { minimum: 0, maximum: 100 }),
   /**

@@ -9,6 +9,9 @@
  *  varint  0x20      0x0a     4 bytes  ...
  * ```
  *
+ * `envelope` and `variant` are constant bytes of `SchemaBinary`. The first gives the version of its format, and the
+ * second says that a tagged member of a union follows.
+ *
  * The kind is a hash of the tag. The bytes of a message therefore do not depend on the other messages of its protocol.
  */
 import { toCodec } from "effect/encoding/SchemaBinary"
@@ -31,8 +34,8 @@ export interface AnyMessage {
  * The schema of a protocol's messages: a `Schema.Union` of `Schema.TaggedStruct`s, which `SchemaBinary` can encode.
  *
  * A tag has 1 to 128 ASCII characters without white space. Apart from `_tag`, no required field may have a single
- * literal as its type. Give each field a `fieldId` and a bound, and never use the number of a removed field again.
- * Older nodes skip new optional fields.
+ * literal as its type. Give each field a `fieldId`, and limit its length or value, for example with
+ * `Schema.isMaxLength(128)`. Never use the number of a removed field again. Older nodes skip new optional fields.
  *
  * @category models
  * @since 0.1.0

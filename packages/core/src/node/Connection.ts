@@ -61,7 +61,10 @@ export interface Connection {
    * connection has ended. A success does not mean that the bytes have arrived.
    */
   readonly write: (bytes: Uint8Array) => Effect.Effect<void, End>
-  /** Ends the connection. The peer still gets the bytes that the transport accepts immediately. */
+  /**
+   * Ends the connection. It first hands the transport as many queued bytes as the transport accepts without waiting,
+   * and discards the rest.
+   */
   readonly close: (problem: string) => void
   /** Ends the connection, and discards all unsent bytes, so that they cannot arrive minutes later. */
   readonly reset: (problem: string) => void

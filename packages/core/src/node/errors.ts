@@ -1,5 +1,6 @@
 /**
- * The errors that only the node itself has. `Gossip.GossipError` explains how to handle them.
+ * The errors that are specific to the node, as opposed to those of a feature such as leases, and those that all
+ * features share. `Gossip.GossipError` explains how to handle them.
  *
  * @since 0.1.0
  */

@@ -32,7 +32,8 @@ export const make = (store: PersistenceStore) => {
   return {
     /** Returns the stored result, or runs the lookup and stores its result. */
     load: Effect.fnUntraced(function*<A, E, R>(request: Persistable.Any, lookup: Effect.Effect<A, E, R>) {
-      // The cast is safe, because the type of Effect's cache already requires the services of these schemas.
+      // The cast hides from the compiler that the request's success and error schemas may need services to encode and
+      // decode. This is safe, because the caller wraps `load` in Effect's `PersistedCache`, whose type requires them.
       const key = request as Persistable.Persistable<Schema.Codec<A, unknown>, Schema.Codec<E, unknown>>
       const run = { id: PrimaryKey.value(key) }
       const write = (result: Exit.Exit<A, E>) => {

@@ -16,7 +16,10 @@ import * as RequestResolver from "effect/RequestResolver"
 /** The first key of Effect's shard locks, for the table prefix `cluster`. */
 export const namespace = -1455371005
 
-/** Each group of shards has this many second keys. For example, shard 17 of the first group has the key 1,000,017. */
+/**
+ * Each group of shards has a range of this size for the second of a lock's two keys. For example, shard 17 of the first
+ * group has the key 1,000,017.
+ */
 const keysPerGroup = 1_000_000
 
 /** A function that returns the second key of a shard's lock. */

@@ -59,9 +59,14 @@ export const describe = (rpc: Rpc.Any): string => {
 }
 
 /**
- * Returns a function that computes the text by which a request is recognized later. That function takes the payload as
- * JSON, and the fingerprint of the caller's schema (from `describe`). The text has three fingerprints: of the whole
- * payload, of its required fields, and of the schemas of the caller and the runner together.
+ * Returns a function that computes the signature of a request. `isSame` compares two signatures to recognize a repeated
+ * request. The function takes the payload as JSON, and the fingerprint of the caller's schema (from `describe`).
+ *
+ * A signature consists of three fingerprints, separated by spaces:
+ *
+ * 1. of the whole payload,
+ * 2. of the payload without its optional fields,
+ * 3. of the caller's schema together with the runner's schema.
  */
 export const make = (rpc: Rpc.Any) => {
   const ast = SchemaAST.toEncoded(payloadOf(rpc).ast)

@@ -26,7 +26,12 @@ export class TimerCalls {
   readonly #counts = new Map<string, number>()
   /** The targets with a call that has ended without an answer. */
   readonly #unanswered = new Set<string>()
-  /** The refusals that have arrived since the last call began, by the name of their call: its target and its number. */
+  /**
+   * The refusals that have arrived since the last call began. An earlier refusal is forgotten, because the timer has
+   * continued after it, and must get the same answer in the next attempt.
+   *
+   * The map's key is the name of the call: its target, and the number of earlier calls to that target.
+   */
   readonly #lastErrors = new Map<string, unknown>()
 
   constructor(timer: StoredTimer) {
@@ -60,9 +65,11 @@ export class TimerCalls {
   }
 
   /**
-   * Returns the timer's field `retries` after the attempt has failed with `cause`. If the timer has failed with the
-   * same error object that its last call has returned, the count of that call rises. The call then gets a new key in
-   * the next attempt, and so runs again.
+   * Returns the new value of the timer's field `retries` after the attempt has failed with `cause`. That field maps the
+   * name of a call to a retry number, which is part of the call's idempotency key.
+   *
+   * If the timer has failed with the same error object that its last call has returned, the retry number of that call
+   * rises by 1. The call then gets a new key in the next attempt, and so runs again.
    */
   retriesAfter(cause: Cause.Cause<unknown>): StoredTimer["retries"] {
     const retries = { ...this.#timer.retries }

@@ -137,8 +137,8 @@ export interface CollectionService {
   readonly dropped: () => Iterable<DroppedEntry>
   readonly size: () => CollectionSize
   /**
-   * Writes several map entries atomically. Returns the version of the last write, or `Outdated` if a write's `expects`
-   * does not match the current value.
+   * Writes several map entries atomically, and returns the version of the last write. A write can name in `expects` the
+   * version that its key must still have (compare-and-set). If the key has changed, the result is `Outdated`.
    */
   readonly write: (writes: ReadonlyArray<Write>) => Effect.Effect<Version | "Outdated" | undefined, WriteError>
   /**
@@ -255,8 +255,8 @@ export const make: (settings: Settings) => Effect.Effect<
 })
 
 /**
- * Returns a function that stores the last known members in the first durable store, so that the node finds them after
- * a power failure.
+ * Returns a function that keeps the last known members in a store, so that the node finds them after a power failure.
+ * The function does nothing if the given store is not durable, or if an earlier call still keeps the members.
  */
 const makeStoreMembers = (node: Kernel, membership: Membership["Service"]) => {
   let isKeepingMembers = false
@@ -380,7 +380,8 @@ const open = Effect.fn("Replica.open")(function*(parts: NodeParts, given: string
   const openInMachine = makeOpenInMachine(parts, collection, stored, scope)
   const reopen = Effect.suspend(() => {
     if (Deferred.isDoneUnsafe(closed)) return Effect.void
-    // the collection may already be open, because a restart repeats unfinished commands
+    // The collection may already be open. Opening is a command, and if the restart has interrupted that command, the
+    // node has repeated it in the new state machine.
     return handle.isOpen ? Effect.asVoid(isReady.open) : openInMachine
   }).pipe(
     Effect.andThen(Effect.sync(options.onRestart)),
@@ -522,9 +523,10 @@ const makeWrite = ({ node, run }: NodeParts, collection: CollectionParts) => {
     const result = yield* run<WriteResult>((_, complete) => action(complete))
     // This fiber resumes in the middle of the node's turn, which is a limited series of steps. Usually the fiber does
     // not yield, so that the caller's next write can run in the same turn. The limit on the steps ensures that the turn
-    // still ends. The fiber yields in two cases:
-    // - A rumor waits to be sent, which happens only at the end of the turn.
-    // - One step may have resumed many callers, as the end of a commit to a durable store does.
+    // still ends. The fiber yields in three cases:
+    // - A rumor is waiting. The node sends it only at the end of the turn, so further writes would delay it.
+    // - The store is durable. The end of one commit can resume many callers, whose code would all run inside that turn.
+    // - The write has not succeeded.
     if (collection.hasPublished || store.isDurable || result._tag !== "Written") {
       collection.hasPublished = false
       yield* Effect.yieldNow

@@ -90,8 +90,9 @@ export class Publisher {
   /**
    * Returns whether `publish` must wait on a topic. It must wait in two cases:
    *
-   * - Even the fastest member has a full window. This check ignores stalled members, and members that were too slow in
-   *   the last 10 s while another member kept up. If it ignores all members, this case does not apply.
+   * - The topic has pace setters, and each of them has a full window of unacknowledged batches. So the publisher runs
+   *   at the pace of the fastest one. Every member is a pace setter, unless it is stalled, or was too slow in the last
+   *   10 s while another member kept up. Such a member would slow the topic down whenever the fast members are away.
    * - The log will soon evict a batch that a lagging member still lacks. This wait ends after at most about 4 s,
    *   because the member then counts as overloaded.
    */
@@ -112,8 +113,11 @@ export class Publisher {
    *
    * A batch that exceeds a datagram needs a connection, and a firewall may never let that connection open. So the batch
    * must fit into a datagram if a member without a connection may need it. Two checks look for such a member:
-   * `usesDatagrams` covers the members to which this node has sent its last batch directly, and
-   * `#hasMemberWithoutConnection` also covers those that get the batches from another member, or fetch them.
+   *
+   * - `usesDatagrams` is true if this node has sent its last batch directly to a peer without a connection, whatever
+   *   the load or the state of that peer. It is also true while this node is still joining, and knows no members.
+   * - `#hasMemberWithoutConnection` finds members that get the batches from another member, or fetch them. It counts
+   *   them only in some states.
    */
   maxBatchSize(topic: string): number {
     const { broadcast } = this.#environment

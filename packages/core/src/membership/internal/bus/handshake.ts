@@ -1,6 +1,7 @@
 /**
- * Handshakes with nodes that are not members yet. A handshake starts when such a node sends a ping, or when a member
- * reports it in a gossip section of a ping or pong.
+ * Handshakes with candidates, which are nodes that are not members yet. A handshake starts when a candidate sends a
+ * ping, or when a member mentions the candidate. Pings and pongs carry _sections_, each of which describes one other
+ * node. The member whose section mentions the candidate is called a _reporter_.
  *
  * ```text
  * reporter                 this node             candidate
@@ -8,11 +9,11 @@
  *                                           <-   PONG, nonce 5: the candidate becomes a member
  * ```
  *
- * This node pings the candidate until it answers. A report alone never makes a node a member, so wrong names or
+ * This node pings the candidate until it answers. A mention alone never makes a node a member, so wrong names or
  * addresses never enter the table.
  *
- * If the candidate does not answer within `nodeTimeout`, this node sends a failure report about it to the members that
- * have mentioned it. They may need this report to reach the majority that declares the candidate dead (FAIL).
+ * If the candidate does not answer within `nodeTimeout`, this node tells the reporters that it suspects the candidate.
+ * They may need this suspicion to reach the majority that declares the candidate dead (FAIL).
  */
 import type { Address } from "../../../Address.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"

@@ -33,7 +33,10 @@ export class CollectionHandle {
     return this.#driver !== undefined
   }
 
-  /** The incarnation of this node's replica. Each restart of the node changes it. */
+  /**
+   * The incarnation of this node's replica. It changes when the process restarts, and also when the node replaces the
+   * state machine after a defect.
+   */
   get incarnation(): number {
     return this.collection?.replica.incarnation ?? this.#lastIncarnation
   }

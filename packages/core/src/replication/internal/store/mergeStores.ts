@@ -1,6 +1,6 @@
 /**
- * Merges another store of a collection into the store that the node is about to open. The other store is
- * typically the copy of a process that has ended.
+ * Merges another store of a collection into the store that the node is about to open. Typically, a process that has
+ * ended has left the other store behind.
  */
 import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
