@@ -354,7 +354,8 @@ export class Receiver {
   // ---------------------------------------------------------------------------
 
   /** Resets the timeouts of a repair if one of its batches has arrived. */
-  #recordProgress(source: Source, number: number, { hops }: Rumor): void {
+  #recordProgress(source: Source, number: number, { hops, localPublishTime }: Rumor): void {
+    const { broadcast, options } = this.#environment
     const repair = this.#repairs.get(source)
     if (repair === undefined || number > repair.upTo.number || source.sequence.has(number)) return
     // Restart the gap timeout, unless the publisher has sent `BatchGap` for a batch that is still missing. That batch
@@ -363,7 +364,12 @@ export class Receiver {
     // Postpone the nack if the batches come in order and directly from the publisher, because a nack would then only
     // cause duplicates. Do not postpone it if another member forwards them: that member may be slow, and the publisher
     // can send them sooner.
-    if (hops === 1 && number === source.sequence.next) repair.sinceNack = 0
+    if (hops !== 1 || number !== source.sequence.next) return
+    // The batch must also be a push, or the answer to a nack. Any other batch has come from anti-entropy or a lazy
+    // push, which bring only a few batches at a time, and could postpone the nack again and again. A push is
+    // recognized by its low age, because the age does not include the time on the connection.
+    const isPush = broadcast.now - localPublishTime < options.nackDelay
+    if (isPush || repair.requestedUpTo !== undefined) repair.sinceNack = 0
   }
 
   /**
