@@ -10,7 +10,13 @@ const a = peer(50).address
 const b = peer(51).address
 
 const rumor = (id: number, size = 1): Rumor => ({
-  ...{ id, topic: "topic", origin: "n0", publishedAt: 0, localPublishTime: 0, hops: 0, strategy: 200 },
+  id,
+  topic: "topic",
+  origin: "n0",
+  publishedAt: 0,
+  localPublishTime: 0,
+  hops: 0,
+  strategy: 200,
   payload: new Uint8Array(size),
   isLarge: size > 1394
 })

@@ -70,7 +70,7 @@ export interface Diagnosis {
    * application, which must not appear in the document.
    */
   readonly text?: string
-  /** What an operator should do. Default: all sentences of the problem's text except the first one. */
+  /** The remedy for an operator. Default: all sentences of the problem's text except the first one. */
   readonly remedy?: string
   /** Returns whether the problem is still active. Default: it is active as long as the warning recurs. */
   readonly isActive?: () => boolean

@@ -3,7 +3,7 @@
  *
  * For example, n2 suspects n5 in a cluster of 10 members with the default options of Swim. At this node:
  *
- * 1. The suspicion timeout starts at 24 s. It is so long because n2 itself may be the node that has a problem.
+ * 1. The suspicion timeout starts at 24 s. The timeout is long, because n2 itself may have the problem.
  * 2. Other nodes suspect n5 too. The first such confirmation shortens the timeout to 11 s, and the second to the
  *    minimum of 4 s (Lifeguard §IV-B).
  * 3. After 1 to 2 s, this node "checks" n5: it asks its own failure detector whether n5 responds. The check runs during
