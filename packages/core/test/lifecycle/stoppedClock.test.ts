@@ -8,9 +8,10 @@ import { Carts, fill, keyOf, protocols, schemas, size } from "../membership/clus
 class Online extends Presence.Service<Online>()("test/Online", schemas) {}
 
 const ready = Readiness.Readiness.use((readiness) => readiness.await)
+const isReady = Readiness.Readiness.use((readiness) => readiness.isReady)
 const environment = Layer.merge(MemoryTransport.layerNetwork, Logger.layer([]))
 
-describe.each(Object.entries(protocols))("without an advance of TestClock, nodes with %s", (name, protocol) => {
+describe.each(Object.entries(protocols))("under TestClock and without the testkit, nodes with %s", (name, protocol) => {
   const start = (host: number, keys?: Gossip.Options["keys"]) =>
     Layer.merge(Carts.layer, Online.layer).pipe(
       Layer.provideMerge(Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:1"], keys })),
@@ -50,12 +51,15 @@ describe.each(Object.entries(protocols))("without an advance of TestClock, nodes
     }).pipe(Effect.scoped, Effect.provide([MemoryTransport.layerNetwork, Logger.layer([logger])]))
   })
 
-  it.effect("become ready if their seed starts last", () =>
+  it.effect("become ready only after their timer for a retry if their seed starts last", () =>
     Effect.gen(function*() {
       const onFirst = yield* start(2)
       yield* Effect.repeat(Effect.yieldNow, { times: 100 })
       yield* start(1)
-      yield* onFirst(ready)
+      yield* Effect.repeat(Effect.yieldNow, { times: 1000 })
+      assert.isFalse(yield* onFirst(isReady))
+      yield* TestClock.adjust("5 seconds")
+      assert.isTrue(yield* onFirst(isReady))
     }).pipe(Effect.scoped, Effect.provide(environment)))
 })
 
