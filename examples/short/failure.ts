@@ -1,7 +1,7 @@
-/** Redis Cluster's failure detection under `TestClock`. No real time passes, and one seed always gives the same run. */
+/** Redis Cluster's failure detection under `TestClock`. No real time passes, and each run is the same. */
 import { Address, ClusterBus, Gossip, Membership } from "@effect-gossip/core"
-import { SimulatedNetwork } from "@effect-gossip/testkit"
-import { Console, Context, Effect, Layer, Random, References } from "effect"
+import { SimulatedNetwork, TestNodes } from "@effect-gossip/testkit"
+import { Console, Context, Effect, Layer, References } from "effect"
 import { TestClock } from "effect/testing"
 
 const names = ["a", "b", "c", "d", "e"]
@@ -9,12 +9,10 @@ const addressOf = (name: string) => Address.fromStringUnsafe(`10.0.0.${names.ind
 const labels = { Alive: "·", Suspect: "PFAIL", Dead: "FAIL", Left: "left" }
 const row = (cells: Array<string>) => Console.log(cells.map((cell) => cell.padStart(8)).join(""))
 
-const start = (name: string) =>
+const node = (name: string) =>
   Gossip.layer({ name, seeds: [addressOf("a")] }).pipe(
     Layer.provide(ClusterBus.layer({ nodeTimeout: "5 seconds" })),
-    Layer.provide(SimulatedNetwork.layerTransport({ address: addressOf(name) })),
-    Layer.build,
-    Effect.map(Context.get(Membership.Membership))
+    Layer.provide(SimulatedNetwork.layerTransport({ address: addressOf(name) }))
   )
 
 /** Prints the opinions of the observers about a member for 15 seconds, whenever one of them changes. */
@@ -31,7 +29,8 @@ const watch = Effect.fn(function*(member: string, observers: Array<Membership.Me
 
 const program = Effect.gen(function*() {
   const network = yield* SimulatedNetwork.SimulatedNetwork
-  const nodes = yield* Effect.forEach(names, start)
+  const services = yield* TestNodes.start(names.map(node))
+  const nodes = services.map(Context.get(Membership.Membership))
   yield* TestClock.adjust("5 seconds")
 
   yield* Console.log("· alive   PFAIL: it has not answered me for 5 s   FAIL: a majority says so")
@@ -49,6 +48,5 @@ await program.pipe(
   Effect.scoped,
   Effect.provide(SimulatedNetwork.layer().pipe(Layer.provideMerge(TestClock.layer()))),
   Effect.provideService(References.MinimumLogLevel, "None"),
-  Random.withSeed(1),
   Effect.runPromise
 )

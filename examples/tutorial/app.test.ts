@@ -15,7 +15,6 @@ it.effect("a sale reaches the other node, and ends after 20 seconds", () =>
   Effect.gen(function*() {
     const [a, b] = yield* TestNodes.start([node("a", "10.0.0.1:7946"), node("b", "10.0.0.2:7946")])
     const messages = yield* Context.get(b, News).subscribe({ onGap: Effect.fail })
-    yield* TestClock.adjust("1 second")
 
     yield* Context.get(a, News).publish("sale")
     yield* Context.get(a, Prices).set("tea", 2, { timeToLive: "20 seconds" })

@@ -11,8 +11,10 @@ import {
   Topic
 } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
-import { Clock, Context, Effect, Fiber, Layer, Option, Schema, Stream } from "effect"
+import { Clock, Context, Effect, Exit, Fiber, Layer, Logger, Option, Random, Schema, Scope, Stream } from "effect"
+import { SecureRandom } from "effect/crypto"
 import { TestClock } from "effect/testing"
+import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as TestNodes from "../src/TestNodes.ts"
 
 class Prices extends ReplicatedMap.Service<Prices>()("test/Prices", { key: Schema.String, value: Schema.Int }) {}
@@ -91,6 +93,127 @@ describe("TestNodes.start", () => {
       const layers = [node(1, [3], read), node(2, [3], Effect.fail("no config"))]
       assert.strictEqual(yield* Effect.flip(TestNodes.start(layers)), "no config")
     }).pipe(onNetwork))
+})
+
+describe("TestNodes.start on a SimulatedNetwork", () => {
+  const bareNode = (host: number, options?: Partial<Gossip.Options>) =>
+    Gossip.layer({ name: `n${host}`, seeds: [addressOf(1)], ...options }).pipe(
+      Layer.provide([Swim.layer(), SimulatedNetwork.layerTransport({ address: addressOf(host) })])
+    )
+  const shop = (host: number) => Layer.provideMerge(Prices.layer, bareNode(host))
+  const simulated = Effect.provide([SimulatedNetwork.layer({ link: { latency: "20 millis" } }), Logger.layer([])])
+  const crash = (host: number) => SimulatedNetwork.SimulatedNetwork.use((network) => network.crash(addressOf(host)))
+  const statusAt = (services: Context.Context<Membership.Membership>, name: string) =>
+    Context.get(services, Membership.Membership).getUnsafe(name)?.status
+
+  it.effect("returns nodes that can read a map, even if their layers hide Readiness", () =>
+    Effect.gen(function*() {
+      const hidden = (host: number) => Layer.provide(Prices.layer, bareNode(host))
+      const [, b] = yield* TestNodes.start([hidden(1), hidden(2)])
+      assert.deepStrictEqual(yield* Context.get(b, Prices).get("tea"), Option.none())
+    }).pipe(simulated))
+
+  it.effect("returns nodes that all detect an immediate crash of their seed", () =>
+    Effect.gen(function*() {
+      const [, ...others] = yield* TestNodes.start([1, 2, 3, 4].map(shop))
+      yield* crash(1)
+      yield* TestClock.adjust("30 seconds")
+      for (const services of others) {
+        const view = ["n1", "n2", "n3", "n4"].map((name) => statusAt(services, name))
+        assert.deepStrictEqual(view, ["Dead", "Alive", "Alive", "Alive"])
+      }
+    }).pipe(simulated))
+
+  it.effect("waits until the earlier nodes know a new node, except for one that is cut off", () =>
+    Effect.gen(function*() {
+      const [, b] = yield* TestNodes.start([bareNode(1), bareNode(2), bareNode(3)])
+      yield* crash(3)
+      yield* TestNodes.start([bareNode(4)])
+      assert.strictEqual(statusAt(b, "n4"), "Alive")
+    }).pipe(simulated))
+
+  it.effect("waits until the only seed is back in its cluster after a restart", () =>
+    Effect.gen(function*() {
+      const scope = yield* Scope.make()
+      yield* Scope.provide(TestNodes.start([bareNode(1)]), scope)
+      const [b] = yield* TestNodes.start([bareNode(2)])
+      yield* Scope.close(scope, Exit.void)
+      const [a] = yield* TestNodes.start([bareNode(1)])
+      assert.deepStrictEqual([statusAt(a, "n2"), statusAt(b, "n1")], ["Alive", "Alive"])
+    }).pipe(simulated))
+
+  it.effect("starts two clusters with different names", () =>
+    Effect.gen(function*() {
+      const [a] = yield* TestNodes.start([bareNode(1), bareNode(2, { cluster: "other", seeds: [] })])
+      assert.isUndefined(statusAt(a, "n2"))
+    }).pipe(simulated))
+
+  it.effect("fails if a node goes on alone because its seed is wrong", () =>
+    Effect.gen(function*() {
+      const lost = bareNode(2, { seeds: [addressOf(9)], joinTimeout: "1 second" })
+      const { message } = yield* Effect.flip(TestNodes.start([bareNode(1), lost], { atMost: "5 seconds" }))
+      assert.include(message, "- n2 at 10.0.0.2:7946 does not know n1 (its seeds: 10.0.0.9:7946)")
+    }).pipe(simulated))
+
+  it.effect("names each node that is not ready, with its reason", () =>
+    Effect.gen(function*() {
+      const Cold = Layer.effectDiscard(Readiness.Readiness.use((readiness) => readiness.add("cache", "it is cold")))
+      const layers = [1, 2].map((host) => Layer.provide(Cold, bareNode(host)))
+      const { message } = yield* Effect.flip(TestNodes.start(layers, { atMost: "1 second" }))
+      assert.include(message, "- n1 is not ready: it is cold\n- n2 is not ready: it is cold")
+    }).pipe(simulated))
+
+  it.effect("returns an unready node with the option until", () =>
+    Effect.gen(function*() {
+      const [b] = yield* TestNodes.start([bareNode(2)], { until: "built" })
+      assert.isFalse(yield* Context.get(b, Readiness.Readiness).isReady)
+    }).pipe(simulated))
+
+  it.effect("stops isolated nodes at the same time", () =>
+    Effect.gen(function*() {
+      yield* Effect.scoped(Effect.gen(function*() {
+        const hosts = [1, 2, 3, 4]
+        const nodes = yield* TestNodes.start(hosts.map(shop))
+        yield* Effect.forEach(hosts, crash)
+        for (const services of nodes) yield* Context.get(services, Prices).set("tea", 3)
+      }))
+      // One node waits for at most its `leaveTimeout` of 20 s.
+      assert.isBelow(yield* Clock.currentTimeMillis, 22_000)
+    }).pipe(simulated))
+
+  it.effect("lets the test open and close a map on a running node", () =>
+    Effect.gen(function*() {
+      const [a, b] = yield* TestNodes.start([shop(1), bareNode(2)])
+      const write = TestNodes.run(Prices.use((prices) => prices.set("tea", 3)))
+      yield* write.pipe(Effect.provide(Prices.layer), Effect.provideContext(b))
+      assert.deepStrictEqual(yield* Effect.provideContext(read, a), Option.some(3))
+    }).pipe(simulated))
+})
+
+describe("the randomness of TestNodes.start", () => {
+  /** Starts two processes, and then a third. Returns the first random number and the first secret of each. */
+  const draw = (options?: TestNodes.StartOptions) =>
+    Effect.gen(function*() {
+      const values: Array<string> = []
+      const Process = Layer.effectDiscard(Effect.gen(function*() {
+        const secure = Option.getOrThrow(yield* Effect.serviceOption(SecureRandom.SecureRandom))
+        values.push(String(yield* Random.next), String(yield* secure.randomBytes(8)))
+      }))
+      yield* TestNodes.start([Process, Process], options)
+      yield* TestNodes.start([Process])
+      return values
+    }).pipe(Effect.scoped, Effect.provide(TestClock.layer()))
+
+  it.live("is the same in each run", () =>
+    Effect.gen(function*() {
+      assert.deepStrictEqual(yield* draw(), yield* draw())
+    }))
+
+  it.live("differs for each process and each seed", () =>
+    Effect.gen(function*() {
+      const values = [...yield* draw(), ...yield* draw({ seed: 2 })]
+      assert.strictEqual(new Set(values).size, 12)
+    }))
 })
 
 describe("TestNodes.run", () => {

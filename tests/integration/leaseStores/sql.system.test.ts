@@ -7,6 +7,7 @@ import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Fiber, FiberSet, FileSystem, Layer, Option, Redacted } from "effect"
 import { SqlClient } from "effect/sql/SqlClient"
+import { TestClock } from "effect/testing"
 import * as Postgres from "../../../scripts/servers/postgres.ts"
 import * as Relay from "../../../scripts/servers/relay.ts"
 import { shareServer } from "../../../scripts/servers/shareServer.ts"
@@ -54,6 +55,18 @@ describe("a SQLite file", { timeout: 60_000 }, () => {
       assert.deepStrictEqual(yield* store.list, [])
       assert.deepStrictEqual(yield* sql`PRAGMA busy_timeout`.values, [[5000]])
       yield* frozen.sql`COMMIT`
+      assert.isTrue(Option.isSome(yield* Fiber.join(write)))
+    }))
+
+  it.effect("waits for another writer while a TestClock stands still", () =>
+    Effect.gen(function*() {
+      const client = yield* database
+      const other = yield* open(client)
+      const { store } = yield* open(client)
+      yield* other.sql`BEGIN IMMEDIATE`
+      const write = yield* Effect.forkChild(store.compareAndSet("a", undefined, "1"), { startImmediately: true })
+      yield* TestClock.withLive(Effect.sleep(50))
+      yield* other.sql`COMMIT`
       assert.isTrue(Option.isSome(yield* Fiber.join(write)))
     }))
 })

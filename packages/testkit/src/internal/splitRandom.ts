@@ -7,9 +7,10 @@
  * The generator is sfc32 (Chris Doty-Humphrey, PractRand). The initial state of a generator is a hash of the name,
  * mixed by the finalizer of MurmurHash3.
  */
+import * as Context from "effect/Context"
 // oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
-import type * as Random from "effect/Random"
+import * as Random from "effect/Random"
 
 const mix = (hash: number): number => {
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
@@ -69,3 +70,7 @@ export const makeSecure = (name: string): SecureRandom.SecureRandom["Service"] =
   const random = new Sfc32(name)
   return SecureRandom.make((length) => Uint8Array.from({ length }, () => random.nextDoubleUnsafe() * 256))
 }
+
+/** Returns the `Random` and the `SecureRandom` of one process. The name should start with the seed. */
+export const makeServices = (name: string): Context.Context<SecureRandom.SecureRandom> =>
+  Context.make(Random.Random, make(name)).pipe(Context.add(SecureRandom.SecureRandom, makeSecure(`${name}/secrets`)))

@@ -30,8 +30,6 @@ import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
-// oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
-import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
@@ -39,7 +37,6 @@ import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import type * as NetAddress from "effect/net/NetAddress"
 import * as Option from "effect/Option"
-import * as Random from "effect/Random"
 import * as References from "effect/References"
 import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
@@ -607,8 +604,7 @@ const makeStart = <R, E>(
     const number = ++node.starts
     const environment = Context.make(Clock.Clock, node.time as Clock.Clock).pipe(
       Context.add(Scheduler.Scheduler, node.time),
-      Context.add(Random.Random, SplitRandom.make(`${seed}/${name}/${number}`)),
-      Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/${name}/${number}/secrets`)),
+      Context.merge(SplitRandom.makeServices(`${seed}/${name}/${number}`)),
       Context.add(Cipher, simulatedCipher),
       Context.add(ActionObserver, observerOf(name, () => node.starts === number && (isUp(node) || !!node.leaving))),
       Context.add(Metric.MetricRegistry, registry),
