@@ -88,6 +88,26 @@ describe("TestNodes.start", () => {
       assert.strictEqual((yield* Effect.flip(TestNodes.start(layers, { atMost: "1 second" })))._tag, "TimeoutError")
     }).pipe(onNetwork))
 
+  it.effect("lets the test end with an error if a finalizer never ends", () =>
+    Effect.gen(function*() {
+      const Stuck = Layer.effectDiscard(Effect.addFinalizer(() => Effect.never))
+      const exit = yield* Effect.exit(Effect.scoped(TestNodes.start([Layer.empty, Stuck])))
+      assert.include(String(exit), "these layers have not stopped: layers[1]. ")
+    }))
+
+  it.effect("lets the test end with an error if a resource is never acquired", () =>
+    Effect.gen(function*() {
+      const Stuck = Layer.effectDiscard(Effect.acquireRelease(Effect.never, () => Effect.void))
+      const { message } = yield* Effect.flip(TestNodes.start([Stuck], { atMost: "1 second" }))
+      assert.include(message, "these layers are not built: layers[0]. ")
+    }))
+
+  it.live("says that it needs a TestClock", () =>
+    Effect.gen(function*() {
+      const exit = yield* Effect.exit(TestNodes.start([Layer.effectDiscard(Effect.never)]))
+      assert.include(String(exit), "TestNodes needs a TestClock")
+    }))
+
   it.effect("fails with the error of a layer while another layer waits", () =>
     Effect.gen(function*() {
       const layers = [node(1, [3], read), node(2, [3], Effect.fail("no config"))]
@@ -153,6 +173,23 @@ describe("TestNodes.start on a SimulatedNetwork", () => {
       const lost = bareNode(2, { seeds: [addressOf(9)], joinTimeout: "1 second" })
       const { message } = yield* Effect.flip(TestNodes.start([bareNode(1), lost], { atMost: "5 seconds" }))
       assert.include(message, "- n2 at 10.0.0.2:7946 does not know n1 (its seeds: 10.0.0.9:7946)")
+    }).pipe(simulated))
+
+  it.effect("fails if a node of a later call goes on alone because its seed is wrong", () =>
+    Effect.gen(function*() {
+      yield* TestNodes.start([bareNode(1)])
+      const lost = bareNode(2, { seeds: [addressOf(9)], joinTimeout: "1 second" })
+      const { message } = yield* Effect.flip(TestNodes.start([lost], { atMost: "5 seconds" }))
+      assert.include(message, "- n2 at 10.0.0.2:7946 does not know n1 (its seeds: 10.0.0.9:7946)")
+    }).pipe(simulated))
+
+  it.effect("gives a reason only once if several parts of a node wait for the same thing", () =>
+    Effect.gen(function*() {
+      const cold = (name: string) =>
+        Layer.effectDiscard(Readiness.Readiness.use((readiness) => readiness.add(name, "it is cold")))
+      const layer = Layer.provide(Layer.merge(cold("users"), cold("orders")), bareNode(1))
+      const { message } = yield* Effect.flip(TestNodes.start([layer], { atMost: "1 second" }))
+      assert.deepStrictEqual(message.split("\n").slice(1), ["- n1 is not ready: it is cold"])
     }).pipe(simulated))
 
   it.effect("names each node that is not ready, with its reason", () =>

@@ -6,6 +6,7 @@
  * test starts d with the seed a:
  *
  * 1. d must know at least one of the earlier nodes that are its seeds, or that have d as a seed. Here that is a.
+ *    If no seed of d is the address of a running node, as with a host name or a mistake, any earlier node counts.
  * 2. d and each node that its members consider alive must know each other. Here these are a and b, but not c.
  */
 import type { ObservedNode } from "@effect-gossip/core/internal/testing"
@@ -32,9 +33,11 @@ const namesOf = (nodes: ReadonlyArray<ObservedNode>): string => nodes.map(({ sel
 const expectedPeers = (node: ObservedNode, others: ReadonlyArray<ObservedNode>, started: ReadonlySet<ObservedNode>) => {
   const members = others.filter((other) => knows(node, other))
   const hasFoundEarlierNode = members.some((member) => !started.has(member))
+  const hasRunningSeed = [node, ...others].some(({ self }) => node.seeds.includes(self.address))
+  const hasOnlyUnknownSeeds = node.seeds.length > 0 && !hasRunningSeed
   return others.filter((other) => {
     if (started.has(other)) return true
-    if (!hasFoundEarlierNode) return areLinkedBySeeds(node, other)
+    if (!hasFoundEarlierNode) return hasOnlyUnknownSeeds || areLinkedBySeeds(node, other)
     return [node, ...members].some((observer) => observer !== other && recordOf(observer, other)?.status === "Alive")
   })
 }
