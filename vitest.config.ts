@@ -57,6 +57,7 @@ export default defineConfig(({ mode }) => ({
     exclude,
     // `it.effect` and `assert.deepStrictEqual` compare Effect's data types by value.
     setupFiles: ["./scripts/vitest.setup.ts"],
+    tags: [{ name: "pinned-seed", description: "Expects the result of one seed, and so ignores TEST_SEED." }],
     coverage: { include: ["packages/*/src/**/*.ts"], reporter: ["text-summary", "html"] },
     testTimeout: 180_000,
     hookTimeout: 180_000,

@@ -23,6 +23,10 @@ jobs:
           - { script: "test --coverage", report: coverage, path: coverage }
           - { script: "test:mutation", report: mutation, path: build/mutation, minutes: 30 }
     name: ${{ matrix.script }}
+    env:
+      # Each night has other seeds, and a re-run repeats them. The mutation test keeps its seeds, so that its score
+      # changes only with the code.
+      TEST_SEED: ${{ matrix.script != 'test:mutation' && github.run_id || '' }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6

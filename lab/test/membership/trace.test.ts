@@ -24,7 +24,8 @@ const steps = {
   heartbeat: ["c crashes", "φ of c is 0.", "φ of c is 7.", "c suspected", "c died"]
 }
 
-describe("pnpm lab trace", () => {
+// with another seed, the nodes act in another order than the document describes
+describe("pnpm lab trace", { tags: "pinned-seed" }, () => {
   for (const [protocol, expected] of Object.entries(steps)) {
     it.live(`shows the steps of ${protocol} in their order`, () =>
       Effect.gen(function*() {

@@ -1,5 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
+import { varySeed } from "../../../packages/testkit/src/internal/seedPrefix.ts"
 import { measure } from "../../src/reconcile/measure.ts"
 import * as Plots from "../../src/reconcile/plots.ts"
 import { runCommand } from "../support/runCommand.ts"
@@ -13,7 +14,7 @@ describe("the reconciliation of two replicas with 100,000 keys", () => {
     for (const strategy of ["full", "ranges", "rateless"] as const) {
       const { metadataBytes, roundTrips, symbolsPerDifference, valueBytes } = measure(
         { ...setting, keys: 1000, strategy, different: 0 },
-        { runs: 1, seed: "equal" }
+        { runs: 1, seed: varySeed("equal") }
       )
       assert.isAtMost(metadataBytes, 40)
       assert.deepStrictEqual([roundTrips, valueBytes, symbolsPerDifference], [1, 0, null])
@@ -21,14 +22,17 @@ describe("the reconciliation of two replicas with 100,000 keys", () => {
   })
 
   it("needs about 28 kB with `ranges` if 100 keys differ", () => {
-    const { metadataBytes } = measure({ ...setting, strategy: "ranges", different: 100 }, { runs: 2, seed: "ranges" })
+    const { metadataBytes } = measure(
+      { ...setting, strategy: "ranges", different: 100 },
+      { runs: 2, seed: varySeed("ranges") }
+    )
     assert.isAtLeast(metadataBytes, 22_000)
     assert.isAtMost(metadataBytes, 30_000)
   })
 
   it("with `rateless`, needs at most 1.5 coded symbols and 32 bytes per key if 100 or more keys differ", () => {
     for (const [different, runs] of [[100, 20], [1000, 4], [10_000, 1]] as const) {
-      const figures = measure({ ...setting, strategy: "rateless", different }, { runs, seed: "rateless" })
+      const figures = measure({ ...setting, strategy: "rateless", different }, { runs, seed: varySeed("rateless") })
       assert.isAtMost(figures.symbolsPerDifference!, 1.5)
       assert.isAtMost(figures.metadataBytes / different, 32)
       // an entry has a value of 64 bytes, a key of 12 bytes, and 9 bytes for the version and the length of the key
@@ -39,7 +43,7 @@ describe("the reconciliation of two replicas with 100,000 keys", () => {
   it("a changed key counts as two items", () => {
     const { symbolsPerDifference, valueBytes } = measure(
       { ...setting, keys: 5000, strategy: "rateless", different: 500, changed: 1 },
-      { runs: 4, seed: "changed" }
+      { runs: 4, seed: varySeed("changed") }
     )
     assert.isBelow(symbolsPerDifference!, 1.5)
     assert.isAbove(symbolsPerDifference!, 1.3)
@@ -93,7 +97,7 @@ describe("the plot of `pnpm lab reconcile`", () => {
         [0, 10].map((different) => ({
           strategy,
           different,
-          ...measure({ ...setting, keys: 100, strategy, different }, { runs: 1, seed: "plot" })
+          ...measure({ ...setting, keys: 100, strategy, different }, { runs: 1, seed: varySeed("plot") })
         }))
       )
       const svg = yield* Plots.reconcile(cells, { keys: 100 })

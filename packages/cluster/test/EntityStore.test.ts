@@ -6,6 +6,7 @@ import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe, it, vi } from "@effect/vitest"
 import { Arbitrary, Context, Effect, Exit, Fiber, FileSystem, Layer, Option, String } from "effect"
 import { SqlClient } from "effect/sql"
+import { varySeed } from "../../testkit/src/internal/seedPrefix.ts"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as EntityStore from "../src/EntityStore.ts"
 import * as SimulatedStore from "../src/internal/store/simulatedStore.ts"
@@ -133,7 +134,7 @@ describe("in a simulation", () => {
   it.effect("a search draws outages of both stores, and of only the entity store", () =>
     Effect.gen(function*() {
       const schedules = Fault.arbitraryUnsafe(["n0", "n1"], ClusterTest.faults)
-      const drawn = (yield* Arbitrary.sampleEffect(schedules, { count: 50, seed: 1, size: 100 })).flat()
+      const drawn = (yield* Arbitrary.sampleEffect(schedules, { count: 50, seed: varySeed(1), size: 100 })).flat()
       const stores = drawn.flatMap((fault) => fault._tag === "StoreOutage" ? [fault.store ?? "both"] : [])
       assert.sameMembers([...new Set(stores)], ["both", "entities"])
     }))

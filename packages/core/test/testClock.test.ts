@@ -16,6 +16,7 @@ import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import * as TestClock from "effect/testing/TestClock"
+import { varySeed } from "../../testkit/src/internal/seedPrefix.ts"
 
 class Prices extends ReplicatedMap.Service<Prices>()("test/Prices", { key: Schema.String, value: Schema.Int }) {}
 class Sales extends Topic.Service<Sales>()("test/Sales", { payload: Schema.String }) {}
@@ -66,7 +67,7 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
 
         yield* TestClock.adjust("10 seconds")
         assert.deepStrictEqual(yield* memberCounts, nodes.map(() => 12))
-      }).pipe(Effect.provide(MemoryTransport.layerNetwork), Random.withSeed(1)))
+      }).pipe(Effect.provide(MemoryTransport.layerNetwork), Random.withSeed(varySeed(1))))
 
     it.effect(`receive a node's last message and learn that it has left, with ${protocol}`, () =>
       Effect.gen(function*() {

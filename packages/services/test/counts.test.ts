@@ -2,6 +2,7 @@ import { assert, it } from "@effect/vitest"
 import { Clock, Duration, Effect, Random } from "effect"
 import { RateLimiter } from "effect/persistence"
 import { TestClock } from "effect/testing"
+import { varySeed } from "../../testkit/src/internal/seedPrefix.ts"
 import { Counts, keyOf } from "../src/internal/limiter/counts.ts"
 
 it.effect("answers like Effect's memory store, although the counts move before each check", () =>
@@ -27,7 +28,7 @@ it.effect("answers like Effect's memory store, although the counts move before e
       assert.deepStrictEqual(yield* store.fixedWindow({ ...options, limit }), [window!.result, window!.timeToLive])
       assert.deepStrictEqual(yield* store.tokenBucket(options), [bucket!.result, bucket!.age])
     }
-  }).pipe(Random.withSeed(1), Effect.provide(RateLimiter.layerStoreMemory)))
+  }).pipe(Random.withSeed(varySeed(1)), Effect.provide(RateLimiter.layerStoreMemory)))
 
 it("a full table drops its oldest counts", () => {
   const counts = new Counts(10)

@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Fault from "../src/Fault.ts"
+import { varySeed } from "../src/internal/seedPrefix.ts"
 
 const nodes = ["n0", "n1", "n2", "n3"]
 
@@ -107,7 +108,7 @@ describe("Fault", () => {
           assert.deepStrictEqual(Schema.decodeSync(json)(Schema.encodeSync(json)(schedule)), schedule)
           return true
         },
-        { runs: 300, seed: 1, size: 50 }
+        { runs: 300, seed: varySeed(1), size: 50 }
       )
       assert.strictEqual(result._tag, "Passed")
     }))
@@ -116,7 +117,7 @@ describe("Fault", () => {
     Effect.gen(function*() {
       const kindsOf = (bounds?: Fault.Bounds) =>
         Effect.map(
-          Arbitrary.sampleEffect(Fault.arbitraryUnsafe(nodes, bounds), { count: 200, seed: 1, size: 50 }),
+          Arbitrary.sampleEffect(Fault.arbitraryUnsafe(nodes, bounds), { count: 200, seed: varySeed(1), size: 50 }),
           (schedules) => new Set(schedules.flat().map((fault) => fault._tag))
         )
       assert.sameMembers([...yield* kindsOf()], [...Fault.kinds])

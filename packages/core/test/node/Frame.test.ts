@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
+import { varySeed } from "../../../testkit/src/internal/seedPrefix.ts"
 import * as Address from "../../src/Address.ts"
 import { fromStringUnsafe } from "../../src/Address.ts"
 import { decode } from "../../src/node/internal/frame.ts"
@@ -156,7 +157,11 @@ describe("hostile frames", () => {
 
   it.effect(`a hostile frame never causes an exception in the decoder: ${frames} random, mutated and truncated frames`, () =>
     Effect.gen(function*() {
-      const messages = yield* Arbitrary.sampleEffect(Arbitraries.message, { count: 400, seed: "hostile", size: 20 })
+      const messages = yield* Arbitrary.sampleEffect(Arbitraries.message, {
+        count: 400,
+        seed: varySeed("hostile"),
+        size: 20
+      })
       const encoded = messages.map((message) => Frame.encodeMessage(message).slice())
       const pick = <A>(values: ReadonlyArray<A>): A => values[random.int(values.length)]!
       const real = () => Frame.assemble(cluster, Array.from({ length: 1 + random.int(4) }, () => pick(encoded)))

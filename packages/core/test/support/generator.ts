@@ -1,4 +1,5 @@
 /** Random numbers from a seed, for tests with generated input. */
+import { varySeed } from "../../../testkit/src/internal/seedPrefix.ts"
 import { fnv1a, mix } from "../../src/internal/hash.ts"
 import type { RandomSource } from "../../src/node/Protocol.ts"
 
@@ -10,7 +11,7 @@ export interface Generator extends RandomSource {
 }
 
 export const generator = (seed: string): Generator => {
-  let state = fnv1a(seed)
+  let state = fnv1a(varySeed(seed))
   const next = () => {
     state = (state + 0x9e3779b9) >>> 0
     return mix(state, 0)

@@ -10,6 +10,7 @@
 // oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import type * as Random from "effect/Random"
+import { varySeed } from "./seedPrefix.ts"
 
 const mix = (hash: number): number => {
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
@@ -62,10 +63,10 @@ class Sfc32 implements Random.Random {
 }
 
 /** Creates the stream with this name. The name should start with the seed. */
-export const make = (name: string): Random.Random => new Sfc32(name)
+export const make = (name: string): Random.Random => new Sfc32(varySeed(name))
 
 /** Like {@link make}, but returns a `SecureRandom`. The bytes are predictable, so use them only in tests. */
 export const makeSecure = (name: string): SecureRandom.SecureRandom["Service"] => {
-  const random = new Sfc32(name)
+  const random = make(name)
   return SecureRandom.make((length) => Uint8Array.from({ length }, () => random.nextDoubleUnsafe() * 256))
 }

@@ -155,7 +155,7 @@ describe("SimulatedNetwork counters and trace", () => {
     assert.strictEqual(new Set(Array.from({ length: 20 }, (_, seed) => chatter(seed).hash)).size, 20)
   })
 
-  it("the same seed gives the same trace on every machine", () => {
+  it("the same seed gives the same trace on every machine", { tags: "pinned-seed" }, () => {
     // if a change to the simulated network alters the order of events, update this hash
     assert.strictEqual(chatter("pinned").hash, "ce076bc873bb503d")
   })

@@ -11,7 +11,7 @@ describe("split random", () => {
     assert.deepStrictEqual(draw("1/n3/loss", 100), draw("1/n3/loss", 100))
   })
 
-  it("gives the same numbers on every machine", () => {
+  it("gives the same numbers on every machine", { tags: "pinned-seed" }, () => {
     const random = SplitRandom.make("1/n3/loss")
     assert.deepStrictEqual(
       Array.from({ length: 3 }, () => Math.floor(random.nextDoubleUnsafe() * 1e6)),

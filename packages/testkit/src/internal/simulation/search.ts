@@ -18,6 +18,7 @@ import { isOperation } from "../../Operation.ts"
 import type { Attempt, Broken, Exploration } from "../../Simulation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import * as Timeline from "../../Timeline.ts"
+import { varySeed } from "../seedPrefix.ts"
 import { many } from "../timeline/text.ts"
 import { describeFailure } from "./actions.ts"
 import { InvalidOption, InvalidReplay, SimulationError } from "./errors.ts"
@@ -170,7 +171,7 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
     const result = yield* Arbitrary.checkEffect(options.faults, holds, {
       runs: 1,
       size,
-      seed,
+      seed: varySeed(seed),
       maxShrinks: options.maxShrinks
     })
     if (result._tag === "Passed") continue

@@ -3,13 +3,14 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Fault from "../../../src/Fault.ts"
 import { shrink } from "../../../src/internal/faults/faultGenerator.ts"
+import { varySeed } from "../../../src/internal/seedPrefix.ts"
 
 const schedules = Fault.arbitraryUnsafe(["n0", "n1", "n2", "n3"])
 
 describe("shrinking a schedule", () => {
   it.effect("shrinking terminates for every schedule", () =>
     Effect.gen(function*() {
-      const samples = yield* Arbitrary.sampleEffect(schedules, { count: 50, seed: 1, size: 50 })
+      const samples = yield* Arbitrary.sampleEffect(schedules, { count: 50, seed: varySeed(1), size: 50 })
       for (const sample of samples) {
         // the slowest case: of all simpler schedules, only the last one fails
         let schedule = sample
@@ -31,7 +32,7 @@ describe("shrinking a schedule", () => {
           !schedule.some((fault) =>
             fault._tag === "Partition" && fault.group.includes("n2") && (fault.for ?? 0) > 7300
           ),
-        { seed: 3, runs: 500, size: 100, maxShrinks: 1000 }
+        { seed: varySeed(3), runs: 500, size: 100, maxShrinks: 1000 }
       )
       assert(result._tag === "Falsified")
       assert.deepStrictEqual(result.shrunkInput, [

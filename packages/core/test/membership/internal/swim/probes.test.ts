@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
+import { varySeed } from "../../../../../testkit/src/internal/seedPrefix.ts"
 import { kindAt, kindOf } from "../../../../src/internal/codec.ts"
 import * as probes from "../../../../src/membership/internal/swim/probeCodec.ts"
 import * as Arbitraries from "../../../support/arbitraries.ts"
@@ -70,7 +71,11 @@ describe("probes", () => {
   it.effect("for corrupted or truncated input, the fast codec either agrees with the schema codec or falls back to it", () =>
     Effect.gen(function*() {
       const random = generator("probes")
-      const messages = yield* Arbitrary.sampleEffect(Arbitraries.message, { count: 400, seed: "probes", size: 20 })
+      const messages = yield* Arbitrary.sampleEffect(Arbitraries.message, {
+        count: 400,
+        seed: varySeed("probes"),
+        size: 20
+      })
       const encoded = [...messages, ping, ack].filter((message) => probes.encode(message as typeof ping) !== undefined)
         .map((
           message

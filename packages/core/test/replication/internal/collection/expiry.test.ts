@@ -8,8 +8,9 @@ const contents = (cluster: Cluster) => cluster.nodes.map(({ content }) => conten
 
 describe("entries with a time to live", () => {
   it("an entry expires on all nodes at the same time, even if their clocks differ", () => {
-    // the clocks are wrong by up to half a minute, and the time to live is only 5 s
-    const cluster = new Cluster(4, { isEncoded: true, skew: (random) => random.int(60_000) - 30_000 }).open()
+    // The clocks differ by up to 29 s, and the time to live is only 5 s. Beyond 30 s, a node would correct its clock
+    // and repeat its write.
+    const cluster = new Cluster(4, { isEncoded: true, skew: (random) => random.int(29_000) - 14_500 }).open()
     cluster.nodes[0]!.set("a", "1", 5000)
     cluster.nodes[1]!.set("b", "2")
     cluster.advance(4900)
