@@ -111,8 +111,15 @@ describe("members that return at another address", () => {
     node.receive(second)
     answer(node, addressOf(1))
     node.advance(1000)
-    node.clear()
-    while (!node.messages("Ping").some(({ to }) => to === addressOf(1))) node.advance(100)
+    assert.deepStrictEqual(addressesOf(node, "n1"), [addressOf(200)])
+    const deadline = node.now + 30_000
+    // the other members keep answering, because otherwise the node probes so slowly that the old address dies first
+    do {
+      assert.isBelow(node.now, deadline, "the node has not pinged the old address again")
+      answer(node, addressOf(1))
+      node.clear()
+      node.advance(100)
+    } while (!node.messages("Ping").some(({ to }) => to === addressOf(1)))
     answer(node)
     assert.deepStrictEqual(addressesOf(node, "n1"), [addressOf(1)])
     assert.include(node.eventTags, "Conflict n1")
