@@ -49,7 +49,8 @@ for (const file of files) {
       continue
     }
     const load = () => import(/* @vite-ignore */ module)
-    if (example.use === "run") tests.push(() => it(example.name, load))
+    // a sample shows the values that a reader gets with its seed
+    if (example.use === "run") tests.push(() => it(example.name, { tags: "pinned-seed" }, load))
     if (example.use === "tests") tests.push(() => describe(example.name, load))
   }
   // leave out files whose examples are only type-checked, because vitest refuses a block without tests

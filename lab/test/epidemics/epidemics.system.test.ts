@@ -372,15 +372,20 @@ describe("pnpm lab", () => {
       assert.match((yield* runCommand("compare", ...flags)).stdout, /^memberlist \(our model\) /m)
     }))
 
-  it.live("prints one object per setting, and the result does not depend on the number of threads", () =>
-    Effect.gen(function*() {
-      const flags = ["rumor", "--nodes", "100", "--k", "1,2", "--runs", "50", "--json"]
-      const one = yield* runCommand(...flags, "--threads", "1")
-      assert.strictEqual((yield* runCommand(...flags, "--threads", "2")).stdout, one.stdout)
-      const { cells } = JSON.parse(one.stdout)
-      assert.deepStrictEqual(cells.map(({ k, runs }: { k: number; runs: number }) => [k, runs]), [[1, 50], [2, 50]])
-      assert.isAbove(cells[0].residue, cells[1].residue)
-    }))
+  // `TEST_SEED` does not reach worker threads
+  it.live(
+    "prints one object per setting, and the result does not depend on the number of threads",
+    () =>
+      Effect.gen(function*() {
+        const flags = ["rumor", "--nodes", "100", "--k", "1,2", "--runs", "50", "--json"]
+        const one = yield* runCommand(...flags, "--threads", "1")
+        assert.strictEqual((yield* runCommand(...flags, "--threads", "2")).stdout, one.stdout)
+        const { cells } = JSON.parse(one.stdout)
+        assert.deepStrictEqual(cells.map(({ k, runs }: { k: number; runs: number }) => [k, runs]), [[1, 50], [2, 50]])
+        assert.isAbove(cells[0].residue, cells[1].residue)
+      }),
+    { tags: "pinned-seed" }
+  )
 
   it.live("explains what is wrong with invalid arguments", () =>
     Effect.gen(function*() {

@@ -149,23 +149,28 @@ describe("plots", () => {
 })
 
 describe("pnpm lab", () => {
-  it.live("prints one JSON object, which depends only on the seed and not on the number of threads", () =>
-    Effect.gen(function*() {
-      const flags = ["detection", "--nodes", "3", "--runs", "2", "--window", "1s", "--seed", "a", "--json"]
-      const one = yield* runCommand(...flags, "--threads", "1")
-      assert.isTrue(one.isSuccess, one.stderr)
-      assert.match(one.stdout, /^\{.*\}$/)
-      assert.strictEqual((yield* runCommand(...flags, "--threads", "2")).stdout, one.stdout)
-      const { detection, falsePositives, join, load, nodes, protocol, runs, seed } = JSON.parse(one.stdout)
-      assert.deepStrictEqual({ nodes, protocol, runs, seed }, { nodes: 3, protocol: "swim", runs: 2, seed: "a" })
-      assert.strictEqual(detection.crashes, 2)
-      for (const summary of ["suspectedMillis", "firstMillis", "allMillis", "spreadMillis"]) {
-        assert.deepStrictEqual(Object.keys(detection[summary]), ["mean", "median", "p99", "max"])
-      }
-      assert.strictEqual(falsePositives.aboutHealthyPerNodeHour, 0)
-      assert.strictEqual(load.messagesPerNodeSecond, 2)
-      assert.isAbove(join.millis.mean, 0)
-    }))
+  // `TEST_SEED` does not reach worker threads
+  it.live(
+    "prints one JSON object, which depends only on the seed and not on the number of threads",
+    () =>
+      Effect.gen(function*() {
+        const flags = ["detection", "--nodes", "3", "--runs", "2", "--window", "1s", "--seed", "a", "--json"]
+        const one = yield* runCommand(...flags, "--threads", "1")
+        assert.isTrue(one.isSuccess, one.stderr)
+        assert.match(one.stdout, /^\{.*\}$/)
+        assert.strictEqual((yield* runCommand(...flags, "--threads", "2")).stdout, one.stdout)
+        const { detection, falsePositives, join, load, nodes, protocol, runs, seed } = JSON.parse(one.stdout)
+        assert.deepStrictEqual({ nodes, protocol, runs, seed }, { nodes: 3, protocol: "swim", runs: 2, seed: "a" })
+        assert.strictEqual(detection.crashes, 2)
+        for (const summary of ["suspectedMillis", "firstMillis", "allMillis", "spreadMillis"]) {
+          assert.deepStrictEqual(Object.keys(detection[summary]), ["mean", "median", "p99", "max"])
+        }
+        assert.strictEqual(falsePositives.aboutHealthyPerNodeHour, 0)
+        assert.strictEqual(load.messagesPerNodeSecond, 2)
+        assert.isAbove(join.millis.mean, 0)
+      }),
+    { tags: "pinned-seed" }
+  )
 
   for (
     const [args, problem] of [

@@ -132,9 +132,11 @@ describe("probes", () => {
   it("a probe skips dead members and members that have left", () => {
     const node = new SwimNode({ peers: 4 })
     node.receive(peer(1).left)
-    node.die(peer(2))
+    node.receive(peer(2).dead)
+    node.live(30_000)
+    assert.strictEqual(node.statusOf(2), "Dead")
     node.clear()
-    node.advance(20_000)
+    node.live(20_000)
     const probed = new Set(node.messages("Ping").map(({ message }) => message.target))
     assert.deepStrictEqual([...probed].sort(), ["n3", "n4"])
   })
