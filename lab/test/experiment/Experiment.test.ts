@@ -99,7 +99,8 @@ describe("an experiment", () => {
   })
 
   it("loses the given share of datagrams", () => {
-    const lossy = make({ loss: 0.5, nodes: 1000 }, 4)
+    // with a small fan-out, the run can end because all datagrams of the first node are lost
+    const lossy = make({ loss: 0.5, nodes: 1000 }, 20)
     start(lossy)
     lossy.run({ until: 10_000 })
     assert.closeTo(lossy.counters.lost / lossy.counters.datagrams, 0.5, 0.05)
