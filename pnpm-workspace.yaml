@@ -11,6 +11,7 @@ catalog:
   "@effect/sql-sqlite-node": 4.2.1
   "@effect/vitest": 4.2.1
   "@fastify/rate-limit": 11.3.0
+  "@socket.io/redis-adapter": 8.3.0
   "@types/react": 19.3.4
   "@types/react-dom": 19.3.0
   effect: 4.2.1
@@ -24,6 +25,7 @@ catalog:
   typescript: 7.0.2
   uplot: 1.6.32
   vitest: 5.1.2
+  winston: 3.19.0
   zod: 4.6.7
 
 # `pnpm SCRIPT` installs first where needed, so that a fresh clone needs no set-up step.

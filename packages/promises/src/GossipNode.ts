@@ -237,6 +237,8 @@ export interface Gap {
  * once, and the others usually see them within milliseconds. If two processes write the same key, the later write
  * wins.
  *
+ * A read sees the earlier writes of its own process, even if you have not awaited them.
+ *
  * A key has at most 1 KiB, and a value at most 256 KiB. A value can contain the same data as a message of a
  * {@link Channel}.
  *

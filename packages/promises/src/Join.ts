@@ -14,15 +14,15 @@ import * as Metric from "effect/Metric"
 import * as Redacted from "effect/Redacted"
 import * as Scope from "effect/Scope"
 import type { GossipNode } from "./GossipNode.ts"
-import { expectSignal, expectType } from "./internal/bridge.ts"
+import { expectOptions, expectSignal, expectType } from "./internal/bridge.ts"
 import { toError } from "./internal/errors.ts"
 import * as Features from "./internal/features.ts"
 import * as Logging from "./internal/logging.ts"
 import { makeNode } from "./internal/node.ts"
 
 /**
- * Receives the log lines of a node. A logger of pino or Bunyan fits, and so does `app.log` of Fastify. If a line is
- * about an exception, its `fields` have the exception as `err`.
+ * Receives the log lines of a node. A logger of pino, Bunyan or winston fits, and so does `app.log` of Fastify. If a
+ * line is about an exception, its `fields` have the exception as `err`. winston gets that exception as text.
  *
  * @category options
  * @since 0.1.0
@@ -122,6 +122,27 @@ export interface JoinOptions extends ApplicationOptions {
   readonly leaveTimeout?: number | undefined
 }
 
+const optionNames: ReadonlyArray<keyof JoinOptions> = [
+  "maps",
+  "logger",
+  "waitUntilReady",
+  "signal",
+  "cluster",
+  "name",
+  "keys",
+  "databaseUrl",
+  "seeds",
+  "discovery",
+  "host",
+  "port",
+  "advertise",
+  "zone",
+  "directory",
+  "leaseDuration",
+  "joinTimeout",
+  "leaveTimeout"
+]
+
 /**
  * Starts a node, and joins the cluster. Call it once in each process, and call `node.close()` when the process stops.
  * Without further settings, the processes of one user on one machine find each other.
@@ -143,6 +164,7 @@ export interface JoinOptions extends ApplicationOptions {
  * @since 0.1.0
  */
 export const join = async (options: JoinOptions = {}): Promise<GossipNode> => {
+  expectOptions("join", options, optionNames)
   const { keys, logger, maps, signal, waitUntilReady = true, ...settings } = options
   expectSignal(signal)
   if (keys !== undefined) expectType("string", "the option keys", keys)

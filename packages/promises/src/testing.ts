@@ -43,7 +43,7 @@ import * as TestClock from "effect/testing/TestClock"
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { GossipError } from "./GossipError.ts"
 import type { GossipNode } from "./GossipNode.ts"
-import { type Bridge, bridges, type Wait } from "./internal/bridge.ts"
+import { type Bridge, bridges, expectOptions, type Wait } from "./internal/bridge.ts"
 import { invalidOption, toError } from "./internal/errors.ts"
 import * as Features from "./internal/features.ts"
 import * as Logging from "./internal/logging.ts"
@@ -138,6 +138,7 @@ export interface SimulatedCluster<Names extends ReadonlyArray<string> = Readonly
 export const simulate = async <const Names extends ReadonlyArray<string>>(
   options: SimulateOptions<Names>
 ): Promise<SimulatedCluster<Names>> => {
+  expectOptions("simulate", options, ["nodes", "maps", "logger", "seed", "startTime", "atMost"])
   const { atMost = 60_000, logger = onlyErrors, maps, seed, startTime = new Date("2030-01-01T00:00Z") } = options
   if (!Array.isArray(options.nodes)) {
     throw invalidOption("the option nodes must be a list of names, such as [\"a\", \"b\"]")
@@ -211,8 +212,11 @@ export const simulate = async <const Names extends ReadonlyArray<string>>(
       nodes: nodes as unknown as SimulatedCluster<Names>["nodes"],
       now: () => new Date(clock.currentTimeMillisUnsafe()),
       advance: async (milliseconds) => perform(simulation.advance(checkDuration("the time to advance", milliseconds))),
-      until: async (condition, { atMost: limit = atMost } = {}) =>
-        time.until("the condition of until", condition, checkDuration("the option atMost", limit)),
+      until: async (condition, options) => {
+        expectOptions("until", options, ["atMost"])
+        const limit = checkDuration("the option atMost", options?.atMost ?? atMost)
+        return time.until("the condition of until", condition, limit)
+      },
       partition: (group) => perform(Effect.asVoid(simulation.partition(group.map(nameOf)))),
       heal: () => perform(simulation.heal),
       crash: crashWith(simulation.crash),

@@ -6,6 +6,34 @@ import { threeNodes } from "./support.ts"
 const maps = ["flags"]
 
 describe("a map", () => {
+  it.each([
+    ["no schema", undefined],
+    ["an asynchronous schema", z.number().refine(async () => true)]
+  ])("keeps the order of calls that nobody awaits, with %s", async (_, schema) => {
+    const { a } = await threeNodes({ maps })
+    const writer = a.map("flags", { schema })
+    const reader = a.map("flags")
+
+    writer.set("x", 1)
+    const first = reader.get("x")
+    writer.set("x", 2)
+    const entries = reader.entries()
+    writer.set("y", 3)
+    writer.set("x", 4)
+    writer.delete("x")
+
+    expect(await Promise.all([first, entries, reader.keys()])).toEqual([1, new Map([["x", 2]]), ["y"]])
+  })
+
+  it("reads the earlier value after a write that fails", async () => {
+    const { a } = await threeNodes({ maps })
+    const flags = a.map("flags", { schema: z.number().refine(async (number) => number > 0) })
+
+    const results = await Promise.allSettled([flags.set("x", 1), flags.set("x", -1), flags.get("x")])
+
+    expect(results).toMatchObject([{ status: "fulfilled" }, { reason: { code: "InvalidPayload" } }, { value: 1 }])
+  })
+
   it("shares writes and deletes with all nodes", async () => {
     const { a, b, cluster } = await threeNodes({ maps })
 

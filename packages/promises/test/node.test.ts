@@ -58,6 +58,33 @@ describe("a rate limit", () => {
 
     expect(statuses).toEqual([200, 200, 429, 200, 200, 429])
   })
+
+  it("shares one count among the Fastify routes of a group, even if their limits differ", async () => {
+    const { a } = await threeNodes()
+    const app = Fastify()
+    await app.register(rateLimit, { store: createStore(a) })
+    app.get("/send", { config: { rateLimit: { max: 3, groupId: "codes" } } }, async () => "ok")
+    app.get("/resend", { config: { rateLimit: { max: 2, groupId: "codes" } } }, async () => "ok")
+
+    const statuses = []
+    for (const url of ["/send", "/resend", "/resend", "/send", "/send"]) {
+      statuses.push((await app.inject(url)).statusCode)
+    }
+
+    expect(statuses).toEqual([200, 200, 429, 200, 429])
+  })
+
+  it("keeps the count and the end of a Fastify window whose computed length changes", async () => {
+    const { a } = await threeNodes()
+    const app = Fastify()
+    const windows = [60_000, 10_000]
+    await app.register(rateLimit, { max: 1, timeWindow: () => windows.shift()!, store: createStore(a) })
+    app.get("/", async () => "ok")
+
+    await app.inject("/")
+
+    expect((await app.inject("/")).headers).toMatchObject({ "retry-after": "60" })
+  })
 })
 
 describe("a closed node", () => {

@@ -82,8 +82,63 @@ describe("the socket.io adapter", () => {
     a.io.except("room").emit("outside")
     a.io.local.emit("local")
 
-    const [atA, atB, atC] = await receivedEvents()
-    expect([atA!.flat().sort(), atB, atC]).toEqual([["local", "outside"], [["inside"]], [["outside"]]])
+    expect(await receivedEvents()).toEqual([[["outside"], ["local"]], [["inside"]], [["outside"]]])
+  })
+
+  it("serves local clients before the next statement runs", async () => {
+    const { a, receivedEvents } = await threeServers()
+    const batch = [1, 2]
+
+    a.io.in(a.socket.id).socketsJoin("room")
+    a.io.to("room").emit("bye", batch)
+    a.socket.leave("room")
+    batch.length = 0
+
+    expect(await receivedEvents()).toEqual([[["bye", [1, 2]]], [], []])
+  })
+
+  it("throws if socket.io cannot encode a payload, and sends nothing", async () => {
+    const { a, lines, receivedEvents } = await threeServers()
+    const cycle: Array<unknown> = []
+    cycle.push(cycle)
+
+    for (const payload of [1n, cycle, JSON.parse("[".repeat(20_000) + "]".repeat(20_000))]) {
+      expect(() => a.io.emit("chat", payload)).toThrow()
+      expect(() => a.io.timeout(1).emit("chat", payload, () => {})).toThrow()
+    }
+    expect(() => a.io.serverSideEmit("chat", cycle)).toThrow("circular")
+
+    expect(await receivedEvents()).toEqual([[], [], []])
+    expect(lines.filter(({ level }) => level === "error")).toEqual([])
+  })
+
+  it("logs a payload that exceeds only our limit of depth, and still serves local clients", async () => {
+    const { a, lines, receivedEvents } = await threeServers()
+    const deep = JSON.parse("[".repeat(200) + "]".repeat(200))
+
+    a.io.emit("chat", deep)
+    a.io.serverSideEmit("chat", deep)
+
+    expect(await receivedEvents()).toEqual([[["chat", deep]], [], []])
+    expect(lines.filter(({ message }) => /could not send.*cannot be encoded/.test(message))).toHaveLength(2)
+  })
+
+  it("sends a broadcast to other servers before the broadcasts that its local listeners make", async () => {
+    const { a, receivedEvents } = await threeServers()
+    a.socket.onAnyOutgoing((event) => event === "first" && a.io.emit("second"))
+
+    a.io.emit("first")
+
+    expect((await receivedEvents())[1]).toEqual([["first"], ["second"]])
+  })
+
+  it("adds no argument to an event if a server has the option connectionStateRecovery", async () => {
+    const { a, b, receivedEvents } = await threeServers()
+    b.io._opts.connectionStateRecovery = {}
+
+    a.io.emit("news")
+
+    expect((await receivedEvents())[1]).toEqual([["news"]])
   })
 
   it("keeps namespaces apart, and waits only for the servers that have a namespace", async () => {

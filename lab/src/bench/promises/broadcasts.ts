@@ -7,7 +7,7 @@
  */
 import { Array, Effect, Number } from "effect"
 import type { Build } from "../builds.ts"
-import { startRedis } from "../redis.ts"
+import { startRedis } from "../../../../scripts/servers/redis.ts"
 import type { Report } from "./orders.ts"
 import { type Servers, startServers } from "./servers.ts"
 

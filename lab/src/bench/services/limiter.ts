@@ -6,7 +6,7 @@ import { Console, Effect } from "effect"
 import * as Path from "node:path"
 import { startWorker } from "../../../../scripts/processes.ts"
 import { freePort } from "../../../../scripts/servers/freePort.ts"
-import { startRedis } from "../redis.ts"
+import { startRedis } from "../../../../scripts/servers/redis.ts"
 import type { Order, Report } from "./limiterWorker.ts"
 
 const callers = 64

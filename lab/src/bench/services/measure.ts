@@ -7,7 +7,7 @@ import { HttpClient } from "effect/http"
 import * as Path from "node:path"
 import { start } from "../../../../scripts/processes.ts"
 import { freePort } from "../../../../scripts/servers/freePort.ts"
-import { startRedis } from "../redis.ts"
+import { startRedis } from "../../../../scripts/servers/redis.ts"
 import type { Setup } from "./app.ts"
 
 const limit = 100

@@ -8,7 +8,7 @@ import * as Path from "node:path"
 import type * as Broadcast from "../broadcast.ts"
 import * as Builds from "../builds.ts"
 import { resultOf } from "../costs/experiment.ts"
-import { startRedis } from "../redis.ts"
+import { startRedis } from "../../../../scripts/servers/redis.ts"
 import * as Cluster from "./cluster.ts"
 import { maxPublishers, processes, type Run, type Setup } from "./orders.ts"
 

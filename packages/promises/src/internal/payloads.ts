@@ -15,24 +15,6 @@ import { invalidOption, messageOf } from "./errors.ts"
 // the format
 // -----------------------------------------------------------------------------
 
-const extensionCodec = new ExtensionCodec()
-// As in JSON, a field with the value `undefined` is left out.
-const encoder = new Encoder({ extensionCodec, ignoreUndefined: true })
-const decoder = new Decoder({ extensionCodec })
-
-/** Adds a type to the format. A value of this type is encoded as the simpler value that `simplify` returns. */
-const extend = <Value, Simple>(
-  type: number,
-  matches: (value: unknown) => value is Value,
-  simplify: (value: Value) => Simple,
-  restore: (simple: Simple) => unknown
-): void =>
-  extensionCodec.register({
-    type,
-    encode: (value) => matches(value) ? encoder.encode(simplify(value)) : null,
-    decode: (bytes) => restore(decoder.decode(bytes) as Simple)
-  })
-
 /** A `Buffer` has a method `toJSON` too, but it must stay binary. */
 const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
   typeof (value as { toJSON?: unknown }).toJSON === "function" && !ArrayBuffer.isView(value)
@@ -45,29 +27,62 @@ const hasProtoKey = (value: unknown): value is object => Object.hasOwn(value as 
 
 const isFunction = (value: unknown): value is unknown => typeof value === "function"
 
-extend(0, (value) => value instanceof Map, (map) => [...map], (entries) => new Map(entries))
-extend(1, (value) => value instanceof Set, (set) => [...set], (elements) => new Set(elements))
-extend(2, (value) => typeof value === "bigint", String, BigInt)
-extend(3, (value) => value instanceof ArrayBuffer, (buffer) => new Uint8Array(buffer), (bytes) => bytes)
-extend(4, hasToJson, (value) => value.toJSON(), (json) => json)
-extend(5, hasProtoKey, (value) => Object.entries(value), (entries) => Object.fromEntries(entries))
-// JSON drops a function instead of refusing it, and the users of socket.io rely on that.
-extend(6, isFunction, () => null, () => undefined)
+const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }) => {
+  const extensionCodec = new ExtensionCodec()
+  // As in JSON, a field with the value `undefined` is left out.
+  const encoder = new Encoder({ extensionCodec, ignoreUndefined: true })
+  const decoder = new Decoder({ extensionCodec })
+
+  /** Adds a type to the format. A value of this type is encoded as the simpler value that `simplify` returns. */
+  const extend = <Value, Simple>(
+    type: number,
+    matches: (value: unknown) => value is Value,
+    simplify: (value: Value) => Simple,
+    restore: (simple: Simple) => unknown
+  ): void =>
+    extensionCodec.register({
+      type,
+      encode: (value) => matches(value) ? encoder.encode(simplify(value)) : null,
+      decode: (bytes) => restore(decoder.decode(bytes) as Simple)
+    })
+
+  if (keepsCollections) {
+    extend(0, (value) => value instanceof Map, (map) => [...map], (entries) => new Map(entries))
+    extend(1, (value) => value instanceof Set, (set) => [...set], (elements) => new Set(elements))
+  }
+  extend(2, (value) => typeof value === "bigint", String, BigInt)
+  extend(3, (value) => value instanceof ArrayBuffer, (buffer) => new Uint8Array(buffer), (bytes) => bytes)
+  extend(4, hasToJson, (value) => value.toJSON(), (json) => json)
+  extend(5, hasProtoKey, (value) => Object.entries(value), (entries) => Object.fromEntries(entries))
+  // JSON drops a function instead of refusing it, and the users of socket.io rely on that.
+  extend(6, isFunction, () => null, () => undefined)
+
+  const encode = (value: unknown): Uint8Array => {
+    try {
+      return encoder.encode(value)
+    } catch (error) {
+      throw new GossipError("InvalidPayload", `the value cannot be encoded: ${messageOf(error)}`)
+    }
+  }
+  return { encode, decoder }
+}
+
+const format = makeFormat({ keepsCollections: true })
 
 /** Throws `InvalidPayload`, for example if the value contains itself. */
-export const encode = (value: unknown): Uint8Array => {
-  try {
-    return encoder.encode(value)
-  } catch (error) {
-    throw new GossipError("InvalidPayload", `the value cannot be encoded: ${messageOf(error)}`)
-  }
-}
+export const encode = format.encode
+
+/**
+ * Like `encode`, for a value that the clients of socket.io get as JSON. Treats a `Map` or a `Set` as JSON does: it
+ * ignores the elements, and respects a method `toJSON`.
+ */
+export const encodeForClients = makeFormat({ keepsCollections: false }).encode
 
 /**
  * Throws if the bytes are malformed. Decodes a copy, because binary data in the result shares the memory of the input,
  * and the application may change that data. The copy is a `Buffer`, so that binary data in the result is one too.
  */
-export const decode = (bytes: Uint8Array): unknown => decoder.decode(Buffer.from(bytes))
+export const decode = (bytes: Uint8Array): unknown => format.decoder.decode(Buffer.from(bytes))
 
 // -----------------------------------------------------------------------------
 // validation

@@ -1,10 +1,10 @@
 import { Effect, Number as Numbers, Schema } from "effect"
-import { run, startCommand } from "../../../scripts/processes.ts"
-import { freePort } from "../../../scripts/servers/freePort.ts"
+import { run, startCommand } from "../processes.ts"
+import { freePort } from "./freePort.ts"
 
 export class RedisMissing extends Schema.TaggedError<RedisMissing>()("RedisMissing", {}) {
   override get message() {
-    return "this bench needs redis-server: on Debian run `apt-get install redis-server`"
+    return "redis-server is missing: on Debian run `apt-get install redis-server`"
   }
 }
 

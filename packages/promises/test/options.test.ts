@@ -1,0 +1,32 @@
+import { join } from "@effect-gossip/promises"
+import { createAdapter } from "@effect-gossip/promises/socket.io"
+import { simulate } from "@effect-gossip/promises/testing"
+import { expect, it } from "vitest"
+import { threeNodes } from "./support.ts"
+
+it("refuses unknown options in each call, and names the known ones", async () => {
+  const { a, cluster } = await threeNodes({ maps: ["flags"] })
+  const calls: Array<[known: string, call: (options: never) => unknown]> = [
+    ["timeToLive", (options) => a.map("flags").set("on", true, options)],
+    ["schema", (options) => a.map("flags", options)],
+    ["signal", (options) => a.map("flags").subscribe(() => {}, options)],
+    ["schema", (options) => a.channel("news", options)],
+    ["onGap", (options) => a.channel("news").subscribe(() => {}, options)],
+    ["signal", (options) => a.onMembers(() => {}, options)],
+    ["window", (options) => a.limit("ada", options)],
+    ["signal", (options) => a.lock("import", () => {}, options)],
+    ["timeZone", (options) => a.cron("report", "0 3 * * *", () => {}, options)],
+    ["requestsTimeout", (options) => createAdapter(a, options)],
+    ["atMost", (options) => cluster.until(() => true, options)],
+    ["nodes", simulate],
+    ["maps", join]
+  ]
+
+  for (const [known, call] of calls) {
+    await expect(async () => call({ ttl: 1000 } as never)).rejects.toThrow(new RegExp(`ttl.*${known}`))
+    for (const options of [1000, "EX", null, new AbortController().signal]) {
+      await expect(async () => call(options as never)).rejects
+        .toMatchObject({ code: "InvalidOption", message: expect.stringContaining(known) })
+    }
+  }
+})
