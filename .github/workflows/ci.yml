@@ -29,7 +29,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # `.ci/run` installs these programs only if it runs as root
       - name: Install the servers and tools of the tests
-        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends nftables pgbouncer postgresql prometheus redis-tools
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends nftables pgbouncer postgresql prometheus redis-server redis-tools
       - name: Allow the network namespaces of `test:ops`
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Install another version of Effect

@@ -158,8 +158,8 @@ export interface SchemaOptions<Input, Output> {
   /**
    * Validates each value before it is sent, and again when it is read. Any
    * [Standard Schema](https://standardschema.dev) works, for example one of Zod, Valibot or ArkType. Writers pass the
-   * input of the schema, and readers get its output. If the schema is asynchronous, await each write, because
-   * concurrent writes can change their order.
+   * input of the schema, and readers get its output. If the schema is asynchronous, await each `publish`, because
+   * concurrent messages can change their order.
    */
   readonly schema?: StandardSchemaV1<Input, Output> | undefined
 }

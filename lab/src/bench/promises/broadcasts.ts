@@ -6,8 +6,8 @@
  * because writing to clients costs the same with both adapters, and would hide their difference.
  */
 import { Array, Effect, Number } from "effect"
-import type { Build } from "../builds.ts"
 import { startRedis } from "../../../../scripts/servers/redis.ts"
+import type { Build } from "../builds.ts"
 import type { Report } from "./orders.ts"
 import { type Servers, startServers } from "./servers.ts"
 

@@ -5,10 +5,10 @@
  */
 import { Console, Effect, Number } from "effect"
 import * as Path from "node:path"
+import { startRedis } from "../../../../scripts/servers/redis.ts"
 import type * as Broadcast from "../broadcast.ts"
 import * as Builds from "../builds.ts"
 import { resultOf } from "../costs/experiment.ts"
-import { startRedis } from "../../../../scripts/servers/redis.ts"
 import * as Cluster from "./cluster.ts"
 import { maxPublishers, processes, type Run, type Setup } from "./orders.ts"
 
