@@ -158,8 +158,8 @@ export interface SchemaOptions<Input, Output> {
   /**
    * Validates each value before it is sent, and again when it is read. Any
    * [Standard Schema](https://standardschema.dev) works, for example one of Zod, Valibot or ArkType. Writers pass the
-   * input of the schema, and readers get its output. If the schema is asynchronous, await each write, because
-   * concurrent writes can change their order.
+   * input of the schema, and readers get its output. If the schema is asynchronous, await each `publish`, because
+   * concurrent messages can change their order.
    */
   readonly schema?: StandardSchemaV1<Input, Output> | undefined
 }
@@ -236,6 +236,8 @@ export interface Gap {
  * A map of which each process has a full copy in memory. Reads send no messages. A process sees its own writes at
  * once, and the others usually see them within milliseconds. If two processes write the same key, the later write
  * wins.
+ *
+ * A read sees the earlier writes of its own process, even if you have not awaited them.
  *
  * A key has at most 1 KiB, and a value at most 256 KiB. A value can contain the same data as a message of a
  * {@link Channel}.
