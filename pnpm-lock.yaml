@@ -452,46 +452,46 @@ importers:
 
   packages/promises:
     dependencies:
-      '@effect-gossip/core':
-        specifier: workspace:*
-        version: link:../core
-      '@effect-gossip/node':
-        specifier: workspace:*
-        version: link:../node
-      '@effect-gossip/services':
-        specifier: workspace:*
-        version: link:../services
-      '@effect-gossip/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      '@effect-gossip/transport-udp':
-        specifier: workspace:*
-        version: link:../transport-udp
-      '@effect/platform-node':
-        specifier: ~4.2.1
-        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
-      '@effect/sql-pg':
-        specifier: ~4.2.1
-        version: 4.2.1(effect@4.2.1)
-      '@effect/sql-sqlite-node':
-        specifier: ~4.2.1
-        version: 4.2.1(effect@4.2.1)
-      '@msgpack/msgpack':
-        specifier: ^3.1.3
-        version: 3.1.3
       '@standard-schema/spec':
         specifier: ^1.1.0
         version: 1.1.0
-      effect:
-        specifier: ~4.2.1
-        version: 4.2.1
       socket.io-adapter:
         specifier: ~2.5.5
         version: 2.5.9
     devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../node
+      '@effect-gossip/services':
+        specifier: workspace:^
+        version: link:../services
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      '@effect/sql-pg':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
       '@fastify/rate-limit':
         specifier: 'catalog:'
         version: 11.3.0
+      '@msgpack/msgpack':
+        specifier: ^3.1.3
+        version: 3.1.3
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
       fastify:
         specifier: 'catalog:'
         version: 5.12.10

@@ -3,6 +3,7 @@ packages:
   - "*"
 
 allowBuilds:
+  "@parcel/watcher": false
   bun: true
   deno: true
   node: true

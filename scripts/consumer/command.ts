@@ -22,9 +22,9 @@ export const checkDoctor = Effect.fnUntraced(function*(folder: string, names: Re
 
 const summary = /Dashboard {2}(\S+)\n/
 
-/** Runs the quickstart with `dev`, and loads the prebuilt dashboard. */
-export const checkDev = Effect.fnUntraced(function*(folder: string) {
-  const dev = yield* npx(folder, "dev", "-n", "2", "main.ts")
+/** Runs a program with `dev`, and loads the prebuilt dashboard. */
+export const checkDev = Effect.fnUntraced(function*(folder: string, program: string) {
+  const dev = yield* npx(folder, "dev", "-n", "2", program)
   // Ctrl-C goes to the whole process group, and `dev` is a grandchild of `npx`
   yield* Effect.addFinalizer(() => Effect.andThen(dev.interrupt, dev.ended))
   yield* Effect.timeoutOption(dev.wrote(summary), "1 minute")

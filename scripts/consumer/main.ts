@@ -2,21 +2,27 @@
  * `pnpm test:consumer`: installs the packages as a user does, and runs the programs in the READMEs.
  *
  * The script takes the commands from the READMEs. It packs the packages, and runs the printed install line in a folder
- * outside this repository.
+ * outside this repository. It deletes the original tarballs before it installs their copies, because the other machines
+ * of a user do not have the originals.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Clock, Console, Effect, FileSystem } from "effect"
+import * as Assert from "node:assert/strict"
 import * as Path from "node:path"
-import { run } from "../processes.ts"
+import { root, run } from "../processes.ts"
 import { release } from "../release/packages.ts"
+import * as Postgres from "../servers/postgres.ts"
 import { fromTool } from "../tools.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
+import * as Install from "./install.ts"
 import * as Promises from "./promises.ts"
 import { readmes } from "./readmes.ts"
 
 const tool = (file: string) => fromTool("consumer", file)
+
+const shell = (cwd: string, command: string) => run("sh", ["-ec", command], { cwd })
 
 /** Runs an effect and, if it succeeds, prints how long it took. */
 const step = <A, E, R>(title: string, effect: Effect.Effect<A, E, R>) =>
@@ -44,22 +50,27 @@ const program = Effect.gen(function*() {
     { name: "deno", command: tool("deno/deno"), args: ["run", "-A"] }
   ]
 
-  const outputs = new Map<string, string>()
-  for (const pack of new Set(readmes.map(({ pack }) => pack))) {
-    outputs.set(pack, yield* step(`ran ${pack.trim()}`, run("sh", ["-ec", pack])))
-  }
+  const { pack } = readmes[0]!
+  for (const readme of readmes) Assert.equal(readme.pack, pack, `${readme.path} must pack as README.md does`)
+  const { all, promises } = Install.parse(yield* step(`ran ${pack.trim()}`, shell(root, pack)))
 
-  // the commands above have built the packages
+  const pnpmProject = Path.join(temporary, "project-pnpm")
+  const promisesProjects = { npm: Path.join(temporary, "promises"), pnpm: Path.join(temporary, "promises-pnpm") }
+  const create = (folder: string, copy: string) => Effect.andThen(fs.makeDirectory(folder), shell(folder, copy))
+  for (const folder of [project, pnpmProject]) yield* create(folder, all.copy)
+  for (const folder of Object.values(promisesProjects)) yield* create(folder, promises.copy)
+  yield* fs.remove(Path.join(root, "build/tarballs"), { recursive: true })
+
+  // the command of the READMEs has built the packages
   yield* step("checked the packages for a release", release({ to: Path.join(temporary, "tarballs") }))
 
-  yield* fs.makeDirectory(project)
   const installs = new Set<string>()
-  for (const { pack, path, prepare, programs } of readmes) {
-    const install = prepare + outputs.get(pack)!.trim().split("\n").at(-1)
+  for (const { path, prepare, programs } of readmes) {
+    const install = `${prepare}${Install.managers.npm} ${all.packages}`
     for (const [name, code] of programs) yield* write(project, name, code)
     if (installs.has(install)) continue
     installs.add(install)
-    yield* step(`installed the packages as ${path} says`, run("sh", ["-ec", install], { cwd: project }))
+    yield* step(`installed the packages as ${path} says`, shell(project, install))
   }
   const installed = Path.join(project, "node_modules/@effect-gossip")
   const packages = yield* fs.readDirectory(installed)
@@ -86,13 +97,24 @@ const program = Effect.gen(function*() {
     `${runtimes.map(({ name }) => name).join(", ")} formed one cluster, and saw each other leave and return`,
     Cluster.run(project, runtimes)
   )
-  yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(project))
+  // `promises` has a command of the same name, which the projects below run
+  Assert.match(yield* fs.realPath(Path.join(project, "node_modules/.bin/effect-gossip")), /@effect-gossip\/cli\//)
+  yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(project, "main.ts"))
 
-  const { pack } = readmes.find(({ path }) => path === "packages/promises/README.md")!
-  yield* step(
-    "used only @effect-gossip/promises, beside Effect 3",
-    Promises.check(Path.join(temporary, "promises"), outputs.get(pack)!)
-  )
+  yield* write(pnpmProject, "package.json", JSON.stringify({ type: "module" }))
+  yield* fs.copyFile(Path.join(project, "main.ts"), Path.join(pnpmProject, "main.ts"))
+  yield* step("installed the packages with pnpm", shell(pnpmProject, `${Install.managers.pnpm} ${all.packages}`))
+  yield* step("ran a cluster in that project", Command.checkDev(pnpmProject, "main.ts"))
+
+  const postgres = yield* Postgres.start
+  const checkPromises = Effect.fnUntraced(function*(manager: Install.Manager) {
+    const databaseUrl = yield* postgres.create(manager)
+    yield* step(
+      `installed only @effect-gossip/promises with ${manager}, and used it beside Effect 3`,
+      Promises.check({ project: promisesProjects[manager], tarball: promises.packages, manager, databaseUrl })
+    )
+  })
+  yield* Effect.all([checkPromises("npm"), checkPromises("pnpm")], { concurrency: 2 })
 })
 
 program.pipe(

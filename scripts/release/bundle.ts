@@ -1,5 +1,6 @@
 /**
- * Writes the JavaScript of the published packages. As a program, it writes the folder `dist` of each package.
+ * Writes the JavaScript of the packages for users of Effect. As a program, it writes the folder `dist` of each of them.
+ * `standalone.ts` does the same for `promises`.
  *
  * Node.js spends most of a start on resolving `import` statements. So all modules that the index of a package loads
  * share one file, and the file of a public module only passes its exports on. Modules outside of the index and the
@@ -15,17 +16,9 @@ const publicModule = /^(?!internal\/)([a-z]+\/)?[A-Z]\w*\.ts$/
 
 /**
  * These modules also keep their paths: the index, the parts that `core` shares with our other packages, the command of
- * `cli`, the module that the page of `dashboard` replaces, and the subpaths of `promises`.
+ * `cli`, and the module that the page of `dashboard` replaces.
  */
-const otherEntries = [
-  "index.ts",
-  "internal.ts",
-  "testing.ts",
-  "internal/main.ts",
-  "internal/page.ts",
-  "fastify-rate-limit.ts",
-  "socket.io.ts"
-]
+const otherEntries = ["index.ts", "internal.ts", "testing.ts", "internal/main.ts", "internal/page.ts"]
 
 /** Bundles the sources of the package in `folder` into the folder `to`, with source maps. */
 export const bundlePackage = async (folder: string, to: string): Promise<void> => {
@@ -65,6 +58,7 @@ export const bundlePackage = async (folder: string, to: string): Promise<void> =
 if (import.meta.main) {
   for (const file of Fs.globSync("packages/*/tsconfig.build.json", { cwd: root })) {
     const folder = Path.join(root, Path.dirname(file))
+    if (Path.basename(folder) === "promises") continue
     await bundlePackage(folder, Path.join(folder, "dist"))
   }
 }

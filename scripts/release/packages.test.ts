@@ -55,12 +55,10 @@ describe("the published packages", () => {
         })
     ).pipe(Effect.provide(NodeServices.layer)))
 
-  it("let an application install only promises, which brings each package that the others require as a peer", () => {
-    const { dependencies = {} } = manifests.find(({ name }) => name === "@effect-gossip/promises")!
-    const peers = manifests.filter(({ name }) => name in dependencies).flatMap((manifest) =>
-      Object.keys(manifest.peerDependencies ?? {}).filter((name) => !manifest.peerDependenciesMeta?.[name]?.optional)
-    )
-    assert.includeMembers(Object.keys(dependencies), peers)
+  it("let an application install promises without Effect and without our other packages", () => {
+    const { dependencies, peerDependencies } = manifests.find(({ name }) => name === "@effect-gossip/promises")!
+    const required = Object.keys({ ...dependencies, ...peerDependencies })
+    assert.deepStrictEqual(required, ["@standard-schema/spec", "socket.io-adapter", "socket.io"])
   })
 
   it("name the repository that publishes them, as provenance requires", () => {

@@ -103,15 +103,6 @@ export interface PackOptions {
   readonly names?: ReadonlyArray<string>
   /** The URL of the repository, for the manifests and the links. Default: the one in `package.json`. */
   readonly repository?: string | undefined
-  /** If a package depends on one of these, its manifest names the file instead of a version on npm. Default: none. */
-  readonly dependOn?: ReadonlyArray<Tarball>
-}
-
-const withFileDependencies = (manifest: Manifest, tarballs: ReadonlyArray<Tarball>): Manifest => {
-  const required = tarballs.filter(({ name }) => manifest.dependencies?.[name] !== undefined)
-  if (required.length === 0) return manifest
-  const files = Object.fromEntries(required.map(({ file, name }) => [name, `file:${file}`]))
-  return { ...manifest, dependencies: { ...manifest.dependencies, ...files } }
 }
 
 /** Writes a tarball of each package. Run {@link build} first. */
@@ -131,7 +122,7 @@ export const packPackages = Effect.fnUntraced(function*(options: PackOptions) {
     const readme = yield* fs.readFileString(Path.join(folder, "README.md"))
     yield* write("README.md", yield* toPublishedReadme(manifest.name, readme))
     const version = options.version ?? manifest.version
-    yield* write("package.json", toPublished(withFileDependencies(manifest, options.dependOn ?? []), version))
+    yield* write("package.json", toPublished(manifest, version))
     const file = yield* run("npm", ["pack", staged, "--silent", "--pack-destination", options.to])
     return { name: manifest.name, version, file: Path.join(options.to, file.trim()) } satisfies Tarball
   })
@@ -143,12 +134,12 @@ export const packPackages = Effect.fnUntraced(function*(options: PackOptions) {
 const runTool = (name: string, args: ReadonlyArray<string>) =>
   run(fromTool("release", `.bin/${name}`), args, { env: { PATH: process.env["PATH"]! } })
 
-/** Checks tarballs with publint and "Are the types wrong?". */
+/** Checks tarballs with publint and "Are the types wrong?". Only `promises` must also work from CommonJS. */
 const lintTarballs = (tarballs: ReadonlyArray<Tarball>) =>
-  Effect.forEach(tarballs, ({ file }) =>
+  Effect.forEach(tarballs, ({ file, name }) =>
     Effect.andThen(
       runTool("publint", ["run", file, "--strict"]),
-      runTool("attw", [file, "--profile", "esm-only"])
+      runTool("attw", [file, "--profile", name === "@effect-gossip/promises" ? "strict" : "esm-only"])
     ), { concurrency: 2, discard: true })
 
 /** Writes the list that `publish.sh` reads: the package, the file and the hash of each tarball. */

@@ -12,26 +12,31 @@ import { build, packPackages, withRanges } from "./packages.ts"
 /** Quotes an argument for the shell if it contains special characters. */
 const quote = (text: string): string => /^[\w/.@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 
+const folder = Path.join(root, "build/tarballs")
+
+/**
+ * Returns a command that copies the tarballs that match `pattern` into a project, and installs the copies. The project's
+ * `package.json` records the path of each tarball, so the path of an original would work only on this machine.
+ */
+const installCommand = (pattern: string, peers: ReadonlyArray<string> = []): string => {
+  const packages = [`./vendor/${pattern}`, ...peers.map(quote)]
+  return `mkdir -p vendor && cp ${quote(folder)}/${pattern} vendor && npm install ${packages.join(" ")}`
+}
+
 const program = Effect.gen(function*() {
   yield* Console.log("Building and packing the packages")
   yield* build
-  const folder = Path.join(root, "build/tarballs")
-  // the pattern in the command must not match the tarballs of an earlier version
   yield* (yield* FileSystem.FileSystem).remove(folder, { recursive: true, force: true })
   const tarballs = yield* packPackages({ to: folder })
-  // If an application installed all tarballs, it would have to use our version of Effect, because that is their peer.
-  // This copy of `promises` fetches the other tarballs itself, so npm can keep them apart from the application's Effect.
-  const [promises] = yield* packPackages({
-    to: Path.join(folder, "promises"),
-    names: ["@effect-gossip/promises"],
-    dependOn: tarballs
-  })
+  const { file, version } = tarballs.find(({ name }) => name === "@effect-gossip/promises")!
   const peers = yield* withRanges(["@effect/platform-node", "effect"])
-  yield* Console.log("Run one of these commands in the folder of your project.\n")
+  yield* Console.log("Run one of these commands in the folder of your project. It copies the tarballs into `vendor`.")
+  yield* Console.log("Commit that folder, so that the project also installs on other machines.")
+  yield* Console.log("If you use pnpm, replace `npm install` with `pnpm add`.\n")
   yield* Console.log("For @effect-gossip/promises, which needs no knowledge of Effect:\n")
-  yield* Console.log(`npm install ${quote(promises!.file)}\n`)
+  yield* Console.log(`${installCommand(Path.basename(file))}\n`)
   yield* Console.log("For an application that is written with Effect:\n")
-  yield* Console.log(`npm install ${quote(folder)}/*.tgz ${peers.map(quote).join(" ")}`)
+  yield* Console.log(installCommand(`effect-gossip-*-${version}.tgz`, peers))
 })
 
 program.pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

@@ -15,6 +15,7 @@ import * as Path from "node:path"
 import { build as bundle } from "rolldown"
 import { root, run } from "../../../scripts/processes.ts"
 import { bundlePackage } from "../../../scripts/release/bundle.ts"
+import { bundleLibrary } from "../../../scripts/release/standalone.ts"
 
 /** The commit that benchmarks call "before". Its topics have no order, and wait for a timer. */
 export const before = "fb4717dd"
@@ -26,7 +27,7 @@ const cache = Path.join(root, "build/bench")
 
 export type Build = Effect.Success<ReturnType<typeof install>>
 
-const bundler = ["scripts/release/bundle.ts", "scripts/release/pureDeclarations.ts"]
+const bundler = ["scripts/release/bundle.ts", "scripts/release/pureDeclarations.ts", "scripts/release/standalone.ts"]
 
 /** Writes one file for each module, as the commits without the bundler have published them. */
 const transpile = (folder: string, to: string) =>
@@ -44,7 +45,13 @@ const compile = Effect.fnUntraced(function*(from: string, to: string) {
     const source = Path.join(from, "packages", name)
     if (!(yield* fs.exists(source))) continue
     const dist = Path.join(to, name, "dist")
-    yield* isBundled ? Effect.promise(() => bundlePackage(source, dist)) : transpile(source, dist)
+    if (name === "promises") {
+      // this bundle contains its dependencies, and they are installed only in the working tree
+      if (from !== root) continue
+      yield* Effect.promise(() => bundleLibrary(dist))
+    } else {
+      yield* isBundled ? Effect.promise(() => bundlePackage(source, dist)) : transpile(source, dist)
+    }
     const { publishConfig, ...manifest } = JSON.parse(yield* fs.readFileString(Path.join(source, "package.json")))
     yield* fs.writeFileString(Path.join(to, name, "package.json"), JSON.stringify({ ...manifest, ...publishConfig }))
   }
@@ -98,7 +105,9 @@ const install = Effect.fnUntraced(function*(compiled: string) {
 export const ofWorkingTree = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
   const hash = createHash("sha256")
-  const inputs = packages.flatMap((name) => [`packages/${name}/package.json`, `packages/${name}/src/**/*.ts`])
+  // the bundle of `promises` also contains `testkit` and Effect
+  const sources = [...packages, "testkit"].map((name) => `packages/${name}/src/**/*.ts`)
+  const inputs = [...sources, "packages/*/package.json", "pnpm-lock.yaml"]
   for (const file of Fs.globSync([...inputs, ...bundler], { cwd: root }).toSorted()) {
     hash.update(file).update(Fs.readFileSync(Path.join(root, file)))
   }
@@ -109,7 +118,7 @@ export const ofWorkingTree = Effect.gen(function*() {
   return yield* install(yield* cached(key, Effect.succeed(root)))
 })
 
-/** Builds and installs the packages of a commit. */
+/** Builds and installs the packages of a commit, except `promises`. */
 export const ofCommit = Effect.fnUntraced(function*(revision: string) {
   const fs = yield* FileSystem.FileSystem
   const commit = (yield* run("git", ["rev-parse", "--verify", `${revision}^{commit}`])).trim()

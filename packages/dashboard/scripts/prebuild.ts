@@ -1,4 +1,4 @@
-/** The last step of `pnpm build`: replaces the module that builds the page with the built page. */
+/** A step of `pnpm build`: replaces the module that builds the page with the built page. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { load } from "../src/internal/page.ts"
 

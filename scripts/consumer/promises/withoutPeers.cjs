@@ -15,10 +15,6 @@ const main = async () => {
   assert.equal(typeof createStore(node), "function")
   await node.close()
 
-  // Nothing listens on this port. The error shows that the driver has loaded, although the project has Effect 3.
-  const withDatabase = join({ databaseUrl: "postgres://shop@127.0.0.1:1/shop", host: "127.0.0.1" })
-  await assert.rejects(withDatabase, { name: "GossipError", message: /cannot connect to PostgreSQL/ })
-
   const cluster = await simulate({ nodes: ["a", "b"], maps: ["flags"] })
   const [a, b] = cluster.nodes
   await a.map("flags").set("sale", true)

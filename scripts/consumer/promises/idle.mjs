@@ -1,0 +1,4 @@
+/** Runs in the user's project, as a process of `effect-gossip dev`. */
+import { join } from "@effect-gossip/promises"
+
+await join()
