@@ -11,9 +11,20 @@ import { type Manager, managers } from "./install.ts"
 const entries = ["index", "fastify-rate-limit", "socket.io", "testing"]
 
 /** The application's own packages. Its Effect is a major version behind ours. */
-const manifest = { private: true, dependencies: { effect: "^3.19.0", "@types/node": "^22.19.0" }, jest: { testRegex: "inJest" } }
+const manifest = {
+  private: true,
+  dependencies: { effect: "^3.19.0", "@types/node": "^22.19.0" },
+  jest: { testRegex: "inJest" }
+}
 
-const compilerOptions = { target: "es2022", esModuleInterop: true, strict: true, noEmit: true, skipLibCheck: false, types: ["node"] }
+const compilerOptions = {
+  target: "es2022",
+  esModuleInterop: true,
+  strict: true,
+  noEmit: true,
+  skipLibCheck: false,
+  types: ["node"]
+}
 
 /** A TypeScript file of the application. It is a string, because our own compiler must not load it. */
 const typedProgram = `import { GossipError, type GossipNode, join } from "@effect-gossip/promises"

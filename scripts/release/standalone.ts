@@ -32,7 +32,9 @@ const output: OutputOptions = {
   comments: { legal: true, jsdoc: false, annotation: false },
   // This only removes unused code. Names and line breaks stay, so that stack traces are readable without source maps.
   minify: "dce-only",
-  minifyInternalExports: false
+  minifyInternalExports: false,
+  // Two modules have a class `GossipError`. Without this option, a log would show one of them as `GossipError$1`.
+  keepNames: true
 }
 
 /** Avoids `require` for the modules of Node.js, because that call fails if a user's esbuild puts it into an ES module. */

@@ -9,6 +9,7 @@ const main = async () => {
   assert.match(require("effect/package.json").version, /^3\./)
   for (const name of ["socket.io", "vitest"]) assert.throws(() => require.resolve(name))
   assert.equal((await import("@effect-gossip/promises")).GossipError, GossipError)
+  assert.equal(GossipError.name, "GossipError")
 
   const node = await join()
   assert.equal(await node.lock("stock", () => Effect.runPromise(Effect.succeed(3))), 3)
