@@ -43,14 +43,42 @@ const builtinsWithoutRequire: Plugin = {
   renderChunk: (code) => code.replaceAll(/\brequire\("node:/g, "process.getBuiltinModule(\"node:")
 }
 
+/**
+ * The length at which a shared file is cut. A process keeps the memory that V8 has needed to parse its largest file.
+ * With one file of 1.5 MB, an idle node used 13 MB more. With one file for each module, the import was slow.
+ */
+const partLength = 100_000
+
+/**
+ * Cuts each shared file of a bundle into parts, and returns the name of the part for each module. A file lists its
+ * modules in the order in which they run, so a part imports only from earlier parts.
+ */
+const cutIntoParts = (bundle: RolldownOutput): ReadonlyMap<string, string> => {
+  const parts = new Map<string, string>()
+  for (const [index, file] of bundle.output.entries()) {
+    if (file.type !== "chunk" || file.isEntry || file.isDynamicEntry) continue
+    let length = 0
+    for (const id of file.moduleIds) {
+      length += file.modules[id]?.renderedLength ?? 0
+      parts.set(id, `shared-${index}-${Math.floor(length / partLength)}`)
+    }
+  }
+  return parts
+}
+
 /** Bundles the index and the subpaths into the folder `to`. */
-export const bundleLibrary = (to: string): Promise<RolldownOutput> => {
+export const bundleLibrary = async (to: string): Promise<RolldownOutput> => {
   const entries = Object.values<string>(manifest.exports).filter((file) => file.endsWith(".ts"))
-  return build({
+  const library: InputOptions = {
     ...input,
     input: Object.fromEntries(entries.map((file) => [Path.basename(file, ".ts"), inPackages("promises", file)])),
     // Effect reads `import.meta.env`, which CommonJS lacks.
-    transform: { ...input.transform, define: { "import.meta": "{}" } },
+    transform: { ...input.transform, define: { "import.meta": "{}" } }
+  }
+  const parts = cutIntoParts(await build({ ...library, output, write: false }))
+  return build({
+    ...library,
+    preserveEntrySignatures: "allow-extension",
     plugins: [pureDeclarations, builtinsWithoutRequire],
     output: {
       ...output,
@@ -59,6 +87,7 @@ export const bundleLibrary = (to: string): Promise<RolldownOutput> => {
       strict: true,
       // Jest cannot run `import()` without a flag.
       dynamicImportInCjs: false,
+      codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: (id) => parts.get(id) }] },
       chunkFileNames: "internal/[name]-[hash].js"
     }
   })
