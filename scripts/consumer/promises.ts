@@ -88,10 +88,10 @@ export const check = Effect.fnUntraced(function*({ databaseUrl, manager, project
   yield* write("tsconfig.json", JSON.stringify({ compilerOptions }))
   yield* write("typed.cts", typedProgram)
   yield* write("typed.mts", typedProgram)
-  for (const module of ["commonjs", "nodenext"]) {
-    // The compiler lists each file that it has loaded. The program imports all entries of the package, but not Effect.
-    const output = yield* node22(fromTool("consumer", "typescript5/bin/tsc"), "--module", module, "--listFiles")
-    Assert.deepEqual(entries.filter((entry) => !output.includes(`/promises/dist/${entry}.d.ts`)), [])
-    Assert.doesNotMatch(output, /node_modules\/@?effect(?!-gossip\/promises\/dist\/)/)
-  }
+  // The compiler is slow, so each of the two projects tries one setting.
+  const module = manager === "npm" ? "commonjs" : "nodenext"
+  // The compiler lists each file that it has loaded. The program imports all entries of the package, but not Effect.
+  const output = yield* node22(fromTool("consumer", "typescript5/bin/tsc"), "--module", module, "--listFiles")
+  Assert.deepEqual(entries.filter((entry) => !output.includes(`/promises/dist/${entry}.d.ts`)), [])
+  Assert.doesNotMatch(output, /node_modules\/@?effect(?!-gossip\/promises\/dist\/)/)
 })
