@@ -8,3 +8,14 @@ it("keeps the format of payloads, because stored maps and older releases depend 
   expect(Buffer.from(encode(value)).toString("hex")).toBe(hex)
   expect(decode(Buffer.from(hex, "hex"))).toStrictEqual(value)
 })
+
+it.each<[string, (inner: unknown) => unknown]>([
+  ["the key __proto__", (inner) => ({ ["__proto__"]: inner })],
+  ["a Map", (inner) => new Map([["key", inner]])],
+  ["a method toJSON", (inner) => ({ toJSON: () => [inner] })]
+])("limits the depth of a value with %s at each level", (_, wrap) => {
+  const nest = (depth: number): unknown => depth === 0 ? "text" : wrap(nest(depth - 1))
+
+  expect(() => encode(nest(101))).toThrow("more than 100 levels")
+  expect(() => decode(encode(nest(100)))).not.toThrow()
+})

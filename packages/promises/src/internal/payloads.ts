@@ -27,11 +27,26 @@ const hasProtoKey = (value: unknown): value is object => Object.hasOwn(value as 
 
 const isFunction = (value: unknown): value is unknown => typeof value === "function"
 
+const maxDepth = 100
+
 const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }) => {
   const extensionCodec = new ExtensionCodec()
   // As in JSON, a field with the value `undefined` is left out.
-  const encoder = new Encoder({ extensionCodec, ignoreUndefined: true })
+  const encoder = new Encoder({ extensionCodec, ignoreUndefined: true, maxDepth })
   const decoder = new Decoder({ extensionCodec })
+
+  // The encoder counts the depth from zero inside each added type, so these types need a limit of their own. Each level
+  // copies all bytes below it, so a client could otherwise block the process with deeply nested keys `__proto__`.
+  let depth = 0
+  const encodeNested = (value: unknown): Uint8Array => {
+    if (depth === maxDepth) throw new RangeError(`it is nested more than ${maxDepth} levels deep`)
+    depth++
+    try {
+      return encoder.encode(value)
+    } finally {
+      depth--
+    }
+  }
 
   /** Adds a type to the format. A value of this type is encoded as the simpler value that `simplify` returns. */
   const extend = <Value, Simple>(
@@ -42,7 +57,7 @@ const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }
   ): void =>
     extensionCodec.register({
       type,
-      encode: (value) => matches(value) ? encoder.encode(simplify(value)) : null,
+      encode: (value) => matches(value) ? encodeNested(simplify(value)) : null,
       decode: (bytes) => restore(decoder.decode(bytes) as Simple)
     })
 
