@@ -1,4 +1,5 @@
 import { join } from "@effect-gossip/promises"
+import { createStore } from "@effect-gossip/promises/fastify-rate-limit"
 import { createAdapter } from "@effect-gossip/promises/socket.io"
 import { simulate } from "@effect-gossip/promises/testing"
 import { expect, it } from "vitest"
@@ -29,4 +30,11 @@ it("refuses unknown options in each call, and names the known ones", async () =>
         .toMatchObject({ code: "InvalidOption", message: expect.stringContaining(known) })
     }
   }
+})
+
+it("refuses to create an adapter or a store if the application has not awaited join", () => {
+  const pendingNode = new Promise(() => {}) as never
+
+  expect(() => createAdapter(pendingNode)).toThrow("await join")
+  expect(() => createStore(pendingNode)).toThrow("await join")
 })
