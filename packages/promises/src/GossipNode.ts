@@ -51,7 +51,8 @@ export interface GossipNode {
    *
    * The lock is held until the promise of `work` has settled, even after its signal has aborted. A process can still
    * lose the lock if it cannot reach the database. The signal then aborts, and the call fails with `LeaseLost`. If the
-   * node closes, the signal aborts too, and the call fails with `Stopped`.
+   * node closes, the signal aborts too. If `work` still returns, the call returns its result. So work that stops early
+   * must throw, for example with `signal.throwIfAborted()`. The call then fails with `Stopped`.
    *
    * Calls in one process also wait for each other, so `work` must not take the same lock again. On several machines,
    * locks need the option `databaseUrl`, or `GOSSIP_LEASE_STORE=kubernetes`. If the node has no place to store its
@@ -360,7 +361,7 @@ export interface Lease {
 export interface LockOptions {
   /**
    * If this signal aborts while the call waits for the lock, the call fails with `Aborted`. If the work already runs,
-   * `lease.signal` aborts too, and the call fails with `Aborted` when the work has ended.
+   * `lease.signal` aborts too. The call then fails with `Aborted` if the work throws, and otherwise returns its result.
    */
   readonly signal?: AbortSignal | undefined
 }
@@ -398,7 +399,7 @@ export interface CronOptions {
 export interface CronJob {
   /**
    * Stops the job in this process. If a run is in progress, aborts its signal, and waits up to `leaveTimeout` for its
-   * end. The job continues in the other processes.
+   * end. If that run itself calls `stop`, the call does not wait. The job continues in the other processes.
    */
   stop(): Promise<void>
 }

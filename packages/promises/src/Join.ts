@@ -4,6 +4,7 @@
  * @since 0.1.0
  */
 import * as Gossip from "@effect-gossip/core/Gossip"
+import { NodeLeases } from "@effect-gossip/core/internal"
 import * as NodeGossip from "@effect-gossip/node/NodeGossip"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Context from "effect/Context"
@@ -144,6 +145,18 @@ const optionNames: ReadonlyArray<keyof JoinOptions> = [
 ]
 
 /**
+ * Fails if the database has a lease table that this release cannot use. Otherwise a deploy would succeed, and each lock
+ * would then fail. Other failures are left to the first lock or job, so that a process can start during an outage.
+ */
+const checkLeaseTable = ({ hasUncheckedTable, openStore }: NodeLeases) => {
+  if (!hasUncheckedTable || openStore === undefined) return Effect.void
+  return openStore.pipe(
+    Effect.timeoutOption("2 seconds"),
+    Effect.catchIf(({ reason }) => reason._tag !== "LeaseStoreFailed" || !reason.isIncompatible, () => Effect.void)
+  )
+}
+
+/**
  * Starts a node, and joins the cluster. Call it once in each process, and call `node.close()` when the process stops.
  * Without further settings, the processes of one user on one machine find each other.
  *
@@ -191,6 +204,7 @@ export const join = async (options: JoinOptions = {}): Promise<GossipNode> => {
       keys: keys === undefined ? undefined : Redacted.make(keys)
     })
     const services = yield* Layer.buildWithScope(Gossip.provideNode(Features.layer(maps), Node), scope)
+    yield* checkLeaseTable(Context.get(services, NodeLeases))
     return yield* Effect.provideContext(makeNode({ log, maps, stop, waitUntilReady }), services)
   })
 

@@ -101,10 +101,32 @@ describe("the close of a node", () => {
 })
 
 describe.skipIf(Postgres.isSkipped)("nodes with the URL of a PostgreSQL database", () => {
-  const databaseUrl = Effect.map(
-    shareServer(Postgres.start),
-    ({ port }) => `postgres://bench@127.0.0.1:${port}/postgres`
-  )
+  const server = shareServer(Postgres.start)
+  const databaseUrl = Effect.map(server, ({ port }) => `postgres://bench@127.0.0.1:${port}/postgres`)
+
+  it.each([
+    ["keyless", "CREATE TABLE $ (key TEXT, value TEXT, version TEXT)", "ADD PRIMARY KEY (key)"],
+    ["deferred", "CREATE TABLE $ (key TEXT PRIMARY KEY DEFERRABLE, value TEXT, version TEXT)", "ADD PRIMARY KEY (key)"],
+    ["unlogged", "CREATE UNLOGGED TABLE $ (key TEXT PRIMARY KEY, value TEXT, version TEXT)", "SET LOGGED"],
+    [
+      "newer",
+      "CREATE TABLE $ (key TEXT PRIMARY KEY, value TEXT, version TEXT); INSERT INTO $ VALUES ('format', '99', 'a')",
+      "has the format version 99"
+    ]
+  ])("do not start with a lease table that is %s", async (cluster, statements, text) => {
+    await Effect.runPromise(Effect.runSync(server).psql(statements.replaceAll("$", `gossip_leases_${cluster}`)))
+
+    for (const discovery of ["sql", "seeds"] as const) {
+      await expect(startNode({ cluster, discovery, databaseUrl: Effect.runSync(databaseUrl) }))
+        .rejects.toMatchObject({ code: "LeaseStoreFailed", message: expect.stringContaining(text) })
+    }
+  })
+
+  it("start with seeds although the database is down", async () => {
+    const node = await startNode({ discovery: "seeds", databaseUrl: "postgres://shop@127.0.0.1:1/shop" })
+
+    expect(node.readiness().ready).toBe(true)
+  })
 
   it("find each other, and hold a lock one after the other", async () => {
     const options = { cluster: "locks", databaseUrl: Effect.runSync(databaseUrl), leaseDuration: 60_000 }

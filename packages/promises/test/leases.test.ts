@@ -41,6 +41,17 @@ describe("a lock", () => {
     await expect(waiting).rejects.toMatchObject({ code: "Aborted", cause: "impatient" })
   })
 
+  it("returns the result of work that finishes after the signal of the caller has aborted", async () => {
+    const { a } = await threeNodes()
+    const controller = new AbortController()
+    const pay = () => {
+      controller.abort()
+      return "paid"
+    }
+
+    expect(await a.lock("payment", pay, { signal: controller.signal })).toBe("paid")
+  })
+
   it("is kept at a close until the work has ended, although the work ignores its signal", async () => {
     const { a, b, cluster } = await threeNodes()
     const events: Array<string> = []
@@ -50,6 +61,7 @@ describe("a lock", () => {
       const abortedAt = cluster.now().getTime()
       while (cluster.now().getTime() < abortedAt + 8000) await new Promise(setImmediate)
       events.push("a ends")
+      return "imported"
     }).catch((error) => error)
     await cluster.until(() => events.length === 1)
     const next = b.lock("import", () => events.push("b begins"))
@@ -58,7 +70,7 @@ describe("a lock", () => {
     await next
 
     expect(events).toEqual(["a begins", "a ends", "b begins"])
-    expect(await slow).toMatchObject({ code: "Stopped" })
+    expect(await slow).toBe("imported")
   })
 
   it("is kept at a close, although the work of an aborted call has hung for a long time before", async () => {
@@ -81,7 +93,7 @@ describe("a lock", () => {
     controller.abort("impatient")
     await cluster.advance(19_000)
     expect(signals.filter((signal) => signal.aborted)).toHaveLength(1)
-    hang.resolve()
+    hang.reject(new Error("stopped early"))
     expect(await hanging).toMatchObject({ code: "Aborted", cause: "impatient" })
     await a.close()
 
@@ -169,6 +181,39 @@ describe("a cron job", () => {
     await jobs.get(runners.at(-1)!)!.stop()
 
     await cluster.until(() => new Set(runners).size === 3)
+  })
+
+  it.each(["directly", "inside a lock"])("can await its own stop %s", async (place) => {
+    const { a, cluster, lines } = await threeNodes({ startTime })
+    let finishedRuns = 0
+    const job = await a.cron("reminder", "*/2 * * * * *", async () => {
+      await (place === "directly" ? job.stop() : a.lock("mail", () => job.stop()))
+      finishedRuns++
+    })
+
+    await cluster.until(() => finishedRuns > 0, { atMost: 4000 })
+    await cluster.advance(25_000)
+
+    expect(finishedRuns).toBe(1)
+    expect(lines.filter(({ level }) => level === "error")).toEqual([])
+  })
+
+  // At 01:00 UTC on Sunday, 27 October 2030, the clocks in Berlin go back from 03:00 to 02:00.
+  it.each([
+    ["*/5 * * * * *", ["00:59:55", "01:00:00", "01:00:05"]],
+    ["0 0-23 * * *", ["01:00:00"]],
+    ["0 2 * * *", []],
+    ["0 * */2 * MON", []]
+  ])("runs %s at %j when summer time ends", async (schedule, expected) => {
+    const { a, cluster } = await threeNodes({ startTime: new Date("2030-10-27T00:59:51Z") })
+    const times: Array<string> = []
+    await a.cron("poll", schedule, ({ scheduledAt }) => times.push(scheduledAt.toISOString().slice(11, 19)), {
+      timeZone: "Europe/Berlin"
+    })
+
+    await cluster.advance(15_000)
+
+    expect(times).toEqual(expected)
   })
 
   it("logs the exception of a run, and runs again at the next time", async () => {

@@ -152,6 +152,36 @@ export const suite = <E1, E2>(database: Effect.Effect<Layer.Layer<SqlClient, E1>
       )
     }
 
+    const keys = {
+      gossip_leases: "key",
+      gossip_entities: "key",
+      gossip_events: "key, position",
+      gossip_receipts: "key, id"
+    }
+    for (const [table, key] of Object.entries(keys)) {
+      test(
+        `does not start without the primary key of ${table}, and names the statement that repairs it`,
+        Effect.gen(function*() {
+          const definitions = [
+            ...entityFormats[entityVersion.written]!.definitions("TEXT"),
+            leaseFormats[leaseVersion.written]!.definition
+          ]
+          const definition = definitions.find((text) => text.startsWith(`CREATE TABLE ${table}`))!
+          yield* run(
+            definition.replace(/,\s*PRIMARY KEY \(.*?\)|PRIMARY KEY/, ""),
+            `CREATE INDEX not_unique ON ${table} (${key})`,
+            `CREATE UNIQUE INDEX too_wide ON ${table} (${key}, value)`,
+            `CREATE UNIQUE INDEX with_expression ON ${table} (${key}, lower(value))`,
+            `CREATE UNIQUE INDEX some_rows ON ${table} (${key}) WHERE value = ''`
+          )
+          const { message } = yield* Effect.flip(openBoth)
+          assert.include(message, `cannot use the table ${table}: the primary key (${key}) is missing`)
+          yield* run(message.split("run: ")[1]!)
+          yield* openBoth
+        })
+      )
+    }
+
     test(
       "accepts new columns that need no value, and keeps their values",
       Effect.gen(function*() {

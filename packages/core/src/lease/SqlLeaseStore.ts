@@ -69,9 +69,11 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
       (error) => fail(new LeaseStoreFailed({ operation, cause: error.reason.cause ?? error }))
     )
 
-  const foundColumns = yield* run("open", SqlColumns.query(sql, settings.table))
-  const problem = SqlColumns.findProblem(settings.table, columns, foundColumns)
-  if (problem !== undefined) return yield* fail(new LeaseStoreFailed({ operation: "open", cause: problem }))
+  const expected = { table: settings.table, columns, key: ["key"] }
+  const problem = yield* SqlColumns.findProblem(sql, expected, (statement) => run("open", statement))
+  if (problem !== undefined) {
+    return yield* fail(new LeaseStoreFailed({ operation: "open", cause: problem, isIncompatible: true }))
+  }
 
   const select = sql`SELECT key, value, version FROM ${table}`
   const check = run("open", sql`${select} LIMIT 0`)
@@ -86,8 +88,10 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
     compareAndSet: Effect.fnUntraced(function*(key, expected, value) {
       // Use a random version. A counter in the row would start again after a deletion, and repeat earlier versions.
       const version = bytesToHex(yield* secretBytes(12))
+      // `ON CONFLICT` names the key, so that the insert fails if somebody has dropped the primary key since the start.
       const write = expected === undefined
-        ? sql`INSERT INTO ${table} (key, value, version) VALUES (${key}, ${value}, ${version}) ON CONFLICT DO NOTHING`
+        ? sql`INSERT INTO ${table} (key, value, version) VALUES (${key}, ${value}, ${version})
+          ON CONFLICT (key) DO NOTHING`
         : sql`UPDATE ${table} SET value = ${value}, version = ${version} WHERE key = ${key} AND version = ${expected}`
       return Option.as(Array.head(yield* run("compareAndSet", sql`${write} RETURNING key`)), version)
     }),
@@ -114,7 +118,7 @@ export const layerWith = (
 
 /**
  * Keeps leases in the table `gossip_leases`, and creates this table if it is missing. Fails with `LeaseStoreFailed`,
- * also if the table has columns or a format version that this release cannot use.
+ * also if the table lacks its primary key, or has columns or a format version that this release cannot use.
  *
  * **Details**
  *

@@ -60,6 +60,8 @@ export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()
  * @since 0.1.0
  */
 export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("LeaseStoreFailed", {
+  /** True if the store has answered, but has a table or a format version that this release cannot use. */
+  isIncompatible: Schema.optionalKey(Schema.Boolean),
   operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
   cause: Schema.Defect()
 }) {

@@ -67,6 +67,34 @@ describe("Lease.withLease with an async function", () => {
       assert.include(error.message, "the disk is full")
     }))
 
+  it.effect.each(
+    [
+      ["resolve", "after", "paid"],
+      ["reject", "before", "UnknownError"],
+      ["reject", "after", "Stopped"]
+    ] as const
+  )("reports how a promise has settled around a shutdown: %j", ([settle, moment, expected]) =>
+    Effect.gen(function*() {
+      const { first } = yield* startNodes
+      const { job, runs } = makeJob<Lease.JobLease>()
+      const lease = yield* Fiber.join(first.runFork(Lease.Lease.useSync((lease) => lease)))
+      const call = yield* lease.withLease("job", job).pipe(
+        Effect.catch((error) => Effect.succeed(error._tag === "UnknownError" ? error._tag : error.reason._tag)),
+        Effect.forkChild
+      )
+      yield* advance(1000)
+      // Block the release of the lease, so that the call still runs when the shutdown begins.
+      yield* first.link.close
+      if (moment === "before") runs[0]![settle]("paid")
+      yield* advance(200)
+      yield* Effect.forkChild(first.stop)
+      yield* advance(200)
+      if (moment === "after") runs[0]![settle]("paid")
+      yield* first.link.open
+      yield* advance(500)
+      assert.strictEqual(yield* Fiber.join(call), expected)
+    }))
+
   type Job = (lease: Lease.JobLease) => Promise<string>
   const forms: Record<string, (job: Job) => Effect.Effect<unknown, Error, Lease.Lease>> = {
     "the function itself": (job) => Lease.withLease("job", job),
@@ -154,6 +182,19 @@ describe("Lease.cron with an async function", () => {
         assert.deepStrictEqual(errors, [])
       }))
   }
+
+  it.effect.each(["an async function", "an effect"])(
+    "lets %s stop its own job at once",
+    (form) =>
+      Effect.gen(function*() {
+        const { errors, first } = yield* startNodes
+        const stop = () => form === "an effect" ? Fiber.interrupt(fiber) : Promise.resolve(fiber.interruptUnsafe())
+        const fiber: Fiber.Fiber<never, unknown> = first.runFork(Lease.cron("job", "2 * * * * *", stop))
+        yield* advance(2500)
+        assert.isTrue(Exit.hasInterrupts(fiber.pollUnsafe()!))
+        assert.deepStrictEqual(errors, [])
+      })
+  )
 
   it.effect("logs a run that rejects by itself, and does not repeat it", () =>
     Effect.gen(function*() {

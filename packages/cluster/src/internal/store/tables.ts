@@ -32,13 +32,15 @@ const columnsOf = ({ keyType }: Dialect) => ({
   }
 })
 
+const primaryKeys = { entities: ["key"], events: ["key", "position"], receipts: ["key", "id"] }
+
 const refuse = (cause: string) => Effect.fail(new EntityStoreError({ operation: "open", cause }))
 
-const checkColumns = Effect.fnUntraced(function*(sql: SqlClient, names: Names, dialect: Dialect) {
+const checkExisting = Effect.fnUntraced(function*(sql: SqlClient, names: Names, dialect: Dialect) {
   const columns = columnsOf(dialect)
   for (const table of ["entities", "events", "receipts"] as const) {
-    const name = names[table].value
-    const problem = SqlColumns.findProblem(name, columns[table], yield* dialect.peek(SqlColumns.query(sql, name)))
+    const expected = { table: names[table].value, columns: columns[table], key: primaryKeys[table] }
+    const problem = yield* SqlColumns.findProblem(sql, expected, dialect.peek)
     if (problem !== undefined) return yield* refuse(problem)
   }
 })
@@ -91,7 +93,7 @@ const ensureFormat = Effect.fnUntraced(
  */
 export const ensure = Effect.fnUntraced(
   function*(sql: SqlClient, names: Names, dialect: Dialect, format: FormatVersion) {
-    yield* checkColumns(sql, names, dialect)
+    yield* checkExisting(sql, names, dialect)
     yield* createMissing(sql, names, dialect)
     yield* ensureFormat(sql, names, dialect, format)
   }

@@ -25,7 +25,7 @@ export const ensureFormat = Effect.fnUntraced(
       const record = Option.getOrUndefined(yield* store.read(formatKey))
       const version = readVersion(format, record?.value, place)
       if (Result.isFailure(version)) {
-        return yield* fail(new LeaseStoreFailed({ operation: "open", cause: version.failure }))
+        return yield* fail(new LeaseStoreFailed({ operation: "open", cause: version.failure, isIncompatible: true }))
       }
       if (version.success >= format.written) return
       const raised = yield* store.compareAndSet(formatKey, record?.version, String(format.written))
