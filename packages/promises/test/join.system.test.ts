@@ -182,8 +182,8 @@ describe("a process with subscriptions, a cron job, a waiting lock and a socket.
     expect(report().intrusions).toEqual([])
   })
 
-  it("ends by itself after close, which fails the held and the waiting lock", () => {
-    expect(report().lockCodes).toEqual(["Stopped", "Stopped"])
+  it("ends by itself after close, which lets the held lock finish and fails the waiting one", () => {
+    expect(report().lockCodes).toEqual(["fulfilled", "Stopped"])
     expect(report().exitDelay).toBeLessThan(1000)
   })
 })
