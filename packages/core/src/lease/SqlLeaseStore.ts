@@ -8,6 +8,7 @@ import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
 import { SqlClient } from "effect/sql/SqlClient"
 import type { Statement } from "effect/sql/Statement"
@@ -52,6 +53,10 @@ const toEntry = ([key, value, version]: ReadonlyArray<unknown>): Entry => ({
   version: String(version)
 })
 
+/** PostgreSQL has an error code for a missing table, and SQLite has only a message. */
+const isTableMissing = ({ message, reason: { cause } }: LeaseError<LeaseStoreFailed>): boolean =>
+  (Predicate.hasProperty(cause, "code") && cause.code === "42P01") || message.includes("no such table")
+
 const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const client = yield* SqlClient
   const sql = client.withoutTransforms()
@@ -80,16 +85,23 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   // because PostgreSQL fails all but one of several concurrent creations.
   yield* Effect.catch(check, () => Effect.andThen(Effect.retry(create, { times: 1 }), check))
 
+  /**
+   * Runs a statement, and creates the table again if somebody has dropped it. The lease service notices that the
+   * records are gone, and prevents a second holder (see `tableRecovery.ts`).
+   */
+  const runOrCreate: typeof run = (operation, statement) =>
+    Effect.catchIf(run(operation, statement), isTableMissing, () => Effect.andThen(create, run(operation, statement)))
+
   const store = LeaseStore.of({
     read: (key) => Effect.map(run("read", sql`${select} WHERE key = ${key}`), (rows) => Array.head(rows.map(toEntry))),
-    list: Effect.map(run("list", select), Array.map(toEntry)),
+    list: Effect.map(runOrCreate("list", select), Array.map(toEntry)),
     compareAndSet: Effect.fnUntraced(function*(key, expected, value) {
       // Use a random version. A counter in the row would start again after a deletion, and repeat earlier versions.
       const version = bytesToHex(yield* secretBytes(12))
       const write = expected === undefined
         ? sql`INSERT INTO ${table} (key, value, version) VALUES (${key}, ${value}, ${version}) ON CONFLICT DO NOTHING`
         : sql`UPDATE ${table} SET value = ${value}, version = ${version} WHERE key = ${key} AND version = ${expected}`
-      return Option.as(Array.head(yield* run("compareAndSet", sql`${write} RETURNING key`)), version)
+      return Option.as(Array.head(yield* runOrCreate("compareAndSet", sql`${write} RETURNING key`)), version)
     }),
     delete: (key, expected) =>
       Effect.map(

@@ -138,16 +138,23 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
   let claim: (() => Claim) | undefined
 
   const check = Effect.gen(function*() {
-    const source = `the lease store ${yield* client.storeId}`
-    const rivals = new Rivals({ address, source })
+    yield* client.firstAnswer
+    // Read the id each time, because it changes if the store loses the table and a new process creates the next one.
+    const self = {
+      address,
+      get source() {
+        return `the lease store ${client.storeId()}`
+      }
+    }
+    const rivals = new Rivals(self)
     const publish = (state: Obstacle["state"]) => {
       const rival = state === "Waiting" ? rivals.known[0] : undefined
-      claim = () => ({ source, address, state, ...rival && { rival } })
+      claim = () => ({ ...self, state, ...rival && { rival } })
     }
     const becomeActive = Effect.gen(function*() {
       const since = monotonicMillis(clock)
       const age = () => Math.floor(monotonicMillis(clock) - since)
-      claim = () => ({ source, address, state: "Active", age: age() })
+      claim = () => ({ ...self, state: "Active", age: age() })
       yield* Effect.andThen(condition.met, passed.open)
       return yield* awaitRival(rivals, age, duration)
     })

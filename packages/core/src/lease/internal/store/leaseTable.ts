@@ -3,7 +3,7 @@
  * record with which a process shows that it is running. Renewing a session does not change the table.
  */
 import * as Schema from "effect/Schema"
-import { ClusterName, Incarnation, NodeId } from "../../../internal/fields.ts"
+import { ClusterName, Incarnation, NodeId, Uint32 } from "../../../internal/fields.ts"
 import { parseKeepingUnknownFields } from "../../../internal/storedRecords.ts"
 import { LastRun } from "../cron/lastRun.ts"
 import { SessionKey } from "./sessionRecord.ts"
@@ -18,6 +18,15 @@ export const LeaseTable = Schema.Struct({
   id: Schema.String.check(Schema.isBetweenLength(1, 32)),
   /** The highest fencing token so far. */
   token: Incarnation,
+  /** Present for a while after the store has lost the table. No lease is granted then. See `tableRecovery.ts`. */
+  recovery: Schema.optionalKey(Schema.Struct({
+    /** A random id, which tells this recovery from earlier ones. */
+    id: Schema.String,
+    /** The sessions that may still extend leases of the lost table. */
+    unaware: Schema.Array(Schema.String),
+    /** How long the recovery lasts after `unaware` has become empty, in milliseconds. */
+    wait: Uint32
+  })),
   holders: Schema.Array(Schema.Struct({ session: SessionKey, node: NodeId, names: Schema.Array(LeaseName) })),
   /** The sessions that wait for a lease, in the order in which they have asked for it. */
   waiters: Schema.Array(Schema.Struct({ session: SessionKey, name: LeaseName })),
@@ -39,13 +48,16 @@ export const decodeTable = parseKeepingUnknownFields(LeaseTable)
 
 export const isSameTable = Schema.toEquivalence(LeaseTable)
 
-/** Returns the keys of all sessions that hold a lease or wait for one. */
-export const sessionsOf = ({ holders, waiters }: LeaseTable): ReadonlySet<string> =>
-  new Set([...holders, ...waiters].map(({ session }) => session))
+/** Returns the keys of all sessions that the table names. */
+export const sessionsOf = ({ holders, recovery, waiters }: LeaseTable): ReadonlySet<string> =>
+  new Set([...holders, ...waiters].map(({ session }) => session).concat(recovery?.unaware ?? []))
 
 export const withoutSessions = (table: LeaseTable, ended: ReadonlySet<string>): LeaseTable =>
   ended.size === 0 ? table : {
     ...table,
+    ...table.recovery && {
+      recovery: { ...table.recovery, unaware: table.recovery.unaware.filter((session) => !ended.has(session)) }
+    },
     holders: table.holders.filter(({ session }) => !ended.has(session)),
     waiters: table.waiters.filter(({ session }) => !ended.has(session))
   }
@@ -73,7 +85,7 @@ export interface Claim {
  */
 export const withClaim = (table: LeaseTable, { held, node, session, waiting, wanted }: Claim) => {
   const queue = table.waiters.filter((waiter) => waiter.session !== session || waiting.has(waiter.name))
-  const granted = available(table.holders, queue, session, wanted)
+  const granted = table.recovery === undefined ? available(table.holders, queue, session, wanted) : new Set<string>()
   const names = [...held, ...granted]
   const index = table.holders.findIndex((holder) => holder.session === session)
   const own = names.length === 0 ? [] : [{ ...table.holders[index], session, node, names }]

@@ -28,6 +28,8 @@ export class SessionWatch {
    * its writes to the lease table keep losing against other writes. The flag asks the other processes to pause.
    */
   starvingAt = -Infinity
+  /** The longest time for which any session that this process has seen can outlast a renewal, in milliseconds. */
+  longestLife = 0
 
   /**
    * Records the sessions that the store has just listed.
@@ -48,6 +50,7 @@ export class SessionWatch {
       // If the duration is unknown, assume the longest one. An unreadable record can belong to a running process of
       // another release.
       const duration = known?.duration ?? session?.duration ?? maxDuration
+      this.longestLife = Math.max(this.longestLife, Math.round(clockFactor * duration))
       return [key, { key, version, duration, expiresAt: now + clockFactor * duration }]
     }))
   }

@@ -233,10 +233,10 @@ export const make = Effect.fnUntraced(function*(
   const recentTable = () => latest !== undefined && now() - latest.at < times.stale ? latest.table : undefined
 
   return {
-    /** The random id of the store. Waits until the store has answered once. */
-    storeId: Effect.suspend(() => latest === undefined ? freshTable : Effect.succeed(latest.table)).pipe(
-      Effect.map(({ id }) => id)
-    ),
+    /** Waits until the store has answered once. */
+    firstAnswer: Effect.suspend(() => latest === undefined ? Effect.asVoid(freshTable) : Effect.void),
+    /** Returns the random id of the store, which is known after `firstAnswer`. A loss of the table can change it. */
+    storeId: table.storeId,
     /** Returns a lease if this node holds it now. */
     holding: (name: string) => leases.holding(name),
     held: () => leases.held(),

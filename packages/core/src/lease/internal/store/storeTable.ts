@@ -20,6 +20,7 @@ import type { SessionLeases } from "./sessionLeases.ts"
 import { sessionPrefix } from "./sessionRecord.ts"
 import { SessionWatch } from "./sessionWatch.ts"
 import { randomId } from "./storeSession.ts"
+import { TableRecovery } from "./tableRecovery.ts"
 
 /**
  * Above this size in bytes, the table takes no new entries. The limit is 10,000 bytes below the maximum size of a
@@ -40,6 +41,7 @@ export const make = Effect.fnUntraced(
   ) {
     const node = yield* LocalNode
     const watch = new SessionWatch()
+    const recovery = new TableRecovery()
     /** The table that this process has last read or written. */
     let known = { value: "", table: Table.emptyTable(yield* randomId) }
 
@@ -61,7 +63,6 @@ export const make = Effect.fnUntraced(
 
     /** Deletes the expired sessions. Returns the keys of those sessions in the table that are certainly gone. */
     const endSessions = Effect.fnUntraced(function*(entries: ReadonlyArray<Entry>, table: Table.LeaseTable) {
-      watch.observe(entries.filter(({ key }) => key.startsWith(sessionPrefix)), now())
       const expired = watch.expired(now())
       const keysOf = (sessions: typeof expired) => new Set(sessions.map(({ key }) => key))
       // Call `onTable` only if the table exists in the store. Until then, each process has its own random id for the
@@ -84,6 +85,28 @@ export const make = Effect.fnUntraced(
       return new Set(yield* Effect.filter(doubtful, hasEnded, { concurrency }))
     })
 
+    /** Returns the stored table, with a new recovery if the store has lost the table that this process knew. */
+    const checkForLoss = Effect.fnUntraced(
+      function*(stored: Table.LeaseTable, exists: boolean, sessions: ReadonlyArray<Entry>) {
+        if (exists) recovery.observe(stored)
+        if (!recovery.isLost(exists ? stored : undefined)) return stored
+        const unaware = sessions.map(({ key }) => key)
+        return recovery.begin(stored, { id: yield* randomId, unaware, wait: watch.longestLife })
+      }
+    )
+
+    let hasWarned = false
+    const warnAboutLoss = (table: Table.LeaseTable): void => {
+      if (table.recovery !== undefined && !hasWarned) {
+        node.warn(
+          "lost lease table",
+          `the lease store has lost its records, so no lease is granted for at least ${table.recovery.wait} ms, `
+            + "until all earlier leases have expired. Do not drop, empty or restore the lease store while nodes run"
+        )
+      }
+      hasWarned = table.recovery !== undefined
+    }
+
     const planWithinLimit = (table: Table.LeaseTable) => {
       const plan = leases.plan(table, true)
       if (plan === undefined || Table.isSameTable(plan.table, table)) return plan
@@ -102,7 +125,11 @@ export const make = Effect.fnUntraced(
       const entries = yield* store.list
       const entry = entries.find(({ key }) => key === Table.tableKey)
       const stored = yield* decode(entry)
-      const plan = planWithinLimit(Table.withoutSessions(stored, yield* endSessions(entries, stored)))
+      const sessions = entries.filter(({ key }) => key.startsWith(sessionPrefix))
+      watch.observe(sessions, now())
+      const checked = yield* checkForLoss(stored, entry !== undefined, sessions)
+      const current = Table.withoutSessions(checked, yield* endSessions(entries, checked))
+      const plan = planWithinLimit(recovery.advance(current, leases.session, watch.longestLife, now()))
       if (plan === undefined) {
         return yield* fail(
           new LeaseStoreFailed({ operation: "compareAndSet", cause: "the session was not renewed in time" })
@@ -113,11 +140,18 @@ export const make = Effect.fnUntraced(
         if (Option.isNone(yield* store.compareAndSet(Table.tableKey, entry?.version, value))) return undefined
         known = { value, table: plan.table }
       }
+      recovery.confirm(plan.table)
+      warnAboutLoss(plan.table)
       leases.confirm(plan)
       yield* onTable(plan.table)
       return plan.table
     })
 
-    return { update, nextExpiry: () => watch.nextExpiry(now()), starvingAt: () => watch.starvingAt }
+    return {
+      update,
+      storeId: () => recovery.storeId,
+      nextExpiry: () => watch.nextExpiry(now()),
+      starvingAt: () => watch.starvingAt
+    }
   }
 )

@@ -1,0 +1,85 @@
+/**
+ * Prevents a second holder after the store has lost the lease table, for example through `TRUNCATE`. It is not enough
+ * to write a new table, because the holders of the lost table may still be working.
+ *
+ * A process notices a loss if the table is missing, has another id, or has a lower token than before. It then adds the
+ * field `recovery` to the table. No process grants a lease until these three steps are over:
+ *
+ * 1. The process writes back its highest token and its job records. It also lists all sessions as `unaware`, because a
+ *    session can survive the loss of the table, and each renewal would then extend the leases of the lost table.
+ * 2. Each process that reads the new table ends its lost leases, writes back what it knows, and removes its session
+ *    from `unaware`. A session that has ended is removed too.
+ * 3. When `unaware` is empty, nobody can extend a lost lease. A process that has seen this state for 1.1 times the
+ *    longest lease duration removes `recovery`, because all lost leases have expired by then.
+ *
+ * A process that has never seen the lost table cannot notice the loss.
+ *
+ * @pure
+ */
+import { isNewer } from "../cron/lastRun.ts"
+import type { LeaseTable } from "./leaseTable.ts"
+
+type Recovery = NonNullable<LeaseTable["recovery"]>
+
+/** Adds the token and the job records of an earlier table, where they are newer. */
+const writeBack = (table: LeaseTable, earlier: LeaseTable): LeaseTable => {
+  const runs = new Map(table.runs)
+  for (const [name, run] of earlier.runs) {
+    if (isNewer(run, runs.get(name))) runs.set(name, run)
+  }
+  return { ...table, token: Math.max(table.token, earlier.token), runs: [...runs] }
+}
+
+export class TableRecovery {
+  /** The latest table in the store that has lacked nothing of what this process knew. */
+  #trusted: LeaseTable | undefined
+  /** The recovery whose third step this process is timing. */
+  #timed: { readonly id: string; readonly since: number } | undefined
+
+  /** The id of the store. After a loss, it changes only when the new table has the field `recovery`. */
+  get storeId(): string | undefined {
+    return this.#trusted?.id
+  }
+
+  /** Returns whether the store has lost the table, given the table that it has now. */
+  isLost(stored: LeaseTable | undefined): boolean {
+    const trusted = this.#trusted
+    if (trusted === undefined) return false
+    return stored === undefined || stored.id !== trusted.id || stored.token < trusted.token
+  }
+
+  /** Records a table that this process has read, unless the process may have to write something back first. */
+  observe(stored: LeaseTable): void {
+    const isIntact = !this.isLost(stored) && stored.recovery === undefined
+    if (isIntact || this.#trusted === undefined) this.#trusted = stored
+  }
+
+  /** Records that the store contains a table that is based on the result of `advance`. */
+  confirm(table: LeaseTable): void {
+    this.#trusted = table
+  }
+
+  /** Returns the table with a new recovery, which replaces a running one. */
+  begin(table: LeaseTable, recovery: Recovery): LeaseTable {
+    return { ...table, recovery: { ...recovery, wait: Math.max(recovery.wait, table.recovery?.wait ?? 0) } }
+  }
+
+  /**
+   * Does this process's part of a running recovery, and returns the table to write.
+   *
+   * @param longestLife the longest time for which a lease can outlast a renewal, as far as this process knows
+   * @param now the time on the monotonic clock, read after the store has answered
+   */
+  advance(stored: LeaseTable, session: string | undefined, longestLife: number, now: number): LeaseTable {
+    if (stored.recovery === undefined) return stored
+    const { id } = stored.recovery
+    const { recovery: _, ...table } = writeBack(stored, this.#trusted ?? stored)
+    const wait = Math.max(stored.recovery.wait, longestLife)
+    const unaware = stored.recovery.unaware.filter((key) => key !== session)
+    if (unaware.length === 0) {
+      if (this.#timed?.id !== id) this.#timed = { id, since: now }
+      else if (now - this.#timed.since >= wait) return table
+    }
+    return { ...table, recovery: { ...stored.recovery, wait, unaware } }
+  }
+}
