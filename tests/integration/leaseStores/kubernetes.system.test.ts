@@ -1,10 +1,10 @@
 import * as KubernetesLeaseStore from "@effect-gossip/core/lease/KubernetesLeaseStore"
-import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
+import { LeaseStore, maxValueSize } from "@effect-gossip/core/lease/LeaseStore"
 import * as LeaseStoreSuite from "@effect-gossip/testkit/LeaseStoreSuite"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as NodeHttpClient from "@effect/platform-node/NodeHttpClient"
 import { assert, describe, it } from "@effect/vitest"
-import { ConfigProvider, Context, Effect, FileSystem, Layer } from "effect"
+import { ConfigProvider, Context, Effect, FileSystem, Layer, Option } from "effect"
 import { TestClock } from "effect/testing"
 import { readFileSync, writeFileSync } from "node:fs"
 import * as Kubernetes from "../../../scripts/servers/kubernetes.ts"
@@ -36,6 +36,15 @@ describe.skipIf(Kubernetes.isSkipped)("Kubernetes", { timeout: 60_000 }, () => {
         ConfigProvider.layer(ConfigProvider.fromEnv({ env }))
       ]))
       assert.deepStrictEqual(yield* store.list, [])
+    }))
+
+  it.live("replaces a record of the largest size, even if JSON must escape each character", () =>
+    Effect.gen(function*() {
+      const store = yield* open(layer(yield* account()))
+      const version = Option.getOrThrow(yield* store.compareAndSet("leases", undefined, "<".repeat(maxValueSize)))
+      const quotes = `"`.repeat(maxValueSize)
+      yield* store.compareAndSet("leases", version, quotes)
+      assert.isTrue((yield* store.list)[0]?.value === quotes)
     }))
 
   it.live("keeps stores with different names apart", () =>

@@ -23,7 +23,7 @@ import { decodeSession } from "./internal/store/sessionRecord.ts"
  * @category constants
  * @since 0.1.0
  */
-export const maxValueSize = 200_000
+export const maxValueSize = 250_000
 
 /**
  * A record in a store.

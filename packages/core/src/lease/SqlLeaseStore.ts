@@ -71,7 +71,10 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const run = (operation: LeaseStoreFailed["operation"], statement: Statement<unknown>) =>
     Effect.catch(
       withConnection((connection) => connection.executeValuesUnprepared(...statement.compile())),
-      (error) => fail(new LeaseStoreFailed({ operation, cause: error.reason.cause ?? error }))
+      (error) => {
+        const cause = error.reason.cause ?? error
+        return fail(new LeaseStoreFailed({ operation, cause, isOutage: SqlConnections.isOutage(error) }))
+      }
     )
 
   const foundColumns = yield* run("open", SqlColumns.query(sql, settings.table))

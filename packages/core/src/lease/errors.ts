@@ -61,7 +61,9 @@ export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()
  */
 export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("LeaseStoreFailed", {
   operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
-  cause: Schema.Defect()
+  cause: Schema.Defect(),
+  /** True if a SQL database is unreachable or busy, so that a later attempt can succeed with the same settings. */
+  isOutage: Schema.optionalKey(Schema.Boolean)
 }) {
   override get message() {
     return `the operation ${this.operation} of the lease store failed: ${describe(this.cause)}`

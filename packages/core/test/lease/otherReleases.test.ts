@@ -29,6 +29,10 @@ const write = Effect.fnUntraced(function*(key: string, value: string) {
   assert.isTrue(Option.isSome(yield* store.compareAndSet(key, entry?.version, value)))
 })
 
+/** Keeps the id of the table, because another id would mean that the store has lost the table. */
+const changeTable = (fields: object) =>
+  Effect.flatMap(read("leases"), (value) => write("leases", JSON.stringify({ ...JSON.parse(value!), ...fields })))
+
 const acquire = (...names: ReadonlyArray<string>) => Lease.Lease.use((lease) => lease.acquire(names))
 const startReport = Effect.forkScoped(Lease.cron("report", "*/20 * * * * *", Effect.never))
 
@@ -46,7 +50,7 @@ describe("the committed records", () => {
     simulate(2, function*(sim) {
       yield* sim.on("n0", startReport)
       yield* sim.advance("1 second")
-      yield* sim.on("n1", startReport)
+      yield* sim.on("n1", Effect.forkScoped(Lease.withLease("report", Effect.never)))
       yield* sim.advance("18 seconds")
       const records = yield* sim.on("n0", LeaseStore.LeaseStore.use(({ list }) => list))
       expect(normalize(records)).toMatchObject(normalize(leaseFormats[leaseVersion.written]!.records))
@@ -85,9 +89,9 @@ describe("the records of a later release", () => {
       const holder = { session: "session-later", node: "later", names: ["other"], added: "holder" }
       const waiter = { session: "session-later", name: "wanted", added: "waiter" }
       const runs = [["report", { version: 1, time: 0, attempts, added: "run" }]]
-      const table = { id: "a", token: 1, holders: [holder], waiters: [waiter], runs, added: "table" }
+      const table = { token: 1, holders: [holder], waiters: [waiter], runs, added: "table" }
       yield* sim.on("n0", write("session-later", "{}"))
-      yield* sim.on("n0", write("leases", JSON.stringify(table)))
+      yield* sim.on("n0", changeTable(table))
       yield* sim.on("n0", startReport)
       yield* sim.advance("1 second")
       expect(JSON.parse((yield* sim.on("n0", read("leases")))!)).toMatchObject({
@@ -102,7 +106,7 @@ describe("the records of a later release", () => {
     simulate(1, function*(sim) {
       const holders = [{ session: "session-later", node: "later", names: ["job"] }]
       yield* sim.on("n0", write("session-later", "unreadable"))
-      yield* sim.on("n0", write("leases", JSON.stringify({ id: "a", token: 1, holders, waiters: [], runs: [] })))
+      yield* sim.on("n0", changeTable({ token: 1, holders }))
       yield* sim.advance("10 seconds")
       assert.deepStrictEqual(yield* sim.on("n0", acquire("job", "other")), ["other"])
     }))

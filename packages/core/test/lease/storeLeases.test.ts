@@ -308,9 +308,88 @@ describe("leases in a store", () => {
       assert.isAbove(yield* sim.on("n1", token), first)
     }))
 
+  const loseRecords = (prefix: string) =>
+    Effect.gen(function*() {
+      const store = yield* LeaseStore.LeaseStore
+      const lost = (yield* store.list).filter(({ key }) => key.startsWith(prefix))
+      yield* Effect.forEach(lost, ({ key, version }) => store.delete(key, version), { concurrency: "unbounded" })
+    })
+  const changeTable = (change: object) =>
+    Effect.gen(function*() {
+      const store = yield* LeaseStore.LeaseStore
+      const { value, version } = Option.getOrThrow(yield* store.read("leases"))
+      yield* store.compareAndSet("leases", version, JSON.stringify({ ...JSON.parse(value), holders: [], ...change }))
+    })
+
+  it.each([
+    { loss: "is missing", lose: loseRecords("") },
+    { loss: "has another id", lose: changeTable({ id: "other" }) },
+    { loss: "has a lower token", lose: changeTable({ token: 1 }) }
+  ])("grants no lease until the earlier ones have expired if the table $loss", ({ lose }) => {
+    const lines: Array<string> = []
+    simulate(function*(sim) {
+      yield* hold(sim, "n0")
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: 2000 }))
+      yield* sim.on("n1", lose)
+      assert.isAbove(yield* timeToGet(sim, "n1"), 3300)
+      yield* sim.join("new")
+      assert.isBelow(yield* timeToGet(sim, "new"), 1000)
+    }, withLog(lines))
+    assert.include(lines.join(), "the lease store has lost its records")
+  })
+
+  it("waits for a holder that renews its session, but has not seen the loss of the table", () => {
+    let canList = true
+    const holder = withStore(({ list }) => ({ list: Effect.suspend(() => canList ? list : Effect.never) }))
+    simulate(function*(sim) {
+      yield* hold(sim, "n0")
+      canList = false
+      yield* sim.on("n1", loseRecords("leases"))
+      assert.isTrue(Option.isNone(yield* sim.on("n1", Effect.timeoutOption(token, "10 seconds"))))
+      canList = true
+      assert.isBelow(yield* timeToGet(sim, "n1"), 6000)
+    }, { layer: ({ name }) => name === "n0" ? holder.layer : Lease.layer() })
+  })
+
+  it("passes 40 contended locks of 14 ms between two nodes within 2 s", () =>
+    simulate(function*(sim) {
+      let count = 0
+      const lock = Lease.withLease("job", Effect.delay(Effect.sync(() => count++), 14))
+      for (const name of ["n0", "n1"]) yield* sim.on(name, Effect.forkScoped(Effect.replicateEffect(lock, 20)))
+      yield* sim.advance(2000)
+      assert.strictEqual(count, 40)
+    }))
+
+  it("causes no additional reads after 2 s in a queue that does not move", () => {
+    let reads = 0
+    const counting = LeaseStore.LeaseStore.useSync((store) => ({
+      ...store,
+      list: Effect.tap(store.list, Effect.sync(() => reads++))
+    }))
+    const layer = Layer.provide(Lease.layer({ duration: "30 seconds" }), Layer.effect(LeaseStore.LeaseStore, counting))
+    simulate(function*(sim) {
+      yield* hold(sim, "n0")
+      yield* hold(sim, "n1")
+      yield* sim.advance(1500)
+      reads = 0
+      yield* sim.advance("30 seconds")
+      assert.isAtMost(reads, 2 * 10)
+    }, { nodes: 2, layer })
+  })
+
+  it("fails a lock that does not fit into the table, and grants it when there is room", () =>
+    simulate(function*(sim) {
+      const names = Array.from({ length: 1830 }, (_, index) => String(index).padEnd(128, "x"))
+      const lock = Lease.withLease("y".repeat(128), Effect.void)
+      assert.lengthOf(yield* sim.on("n0", acquire(names)), names.length)
+      assert.include((yield* sim.on("n0", Effect.orDie(Effect.flip(lock)))).message, "the lease table has no room")
+      yield* sim.advance(4000)
+      yield* sim.on("n0", lock)
+    }, { nodes: 1 }))
+
   it("refuses leases that do not fit into the table", () =>
     simulate(function*(sim) {
-      const names = Array.from({ length: 1600 }, (_, index) => String(index).padEnd(128, "x"))
+      const names = Array.from({ length: 2000 }, (_, index) => String(index).padEnd(128, "x"))
       assert.isEmpty(yield* sim.on("n0", acquire(names)))
       assert.lengthOf(yield* sim.on("n0", acquire(shards)), 300)
     }))

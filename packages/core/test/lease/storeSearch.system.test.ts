@@ -11,8 +11,10 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Random from "effect/Random"
+import type { LeaseTable } from "../../src/lease/internal/store/leaseTable.ts"
 import { SessionLeases } from "../../src/lease/internal/store/sessionLeases.ts"
 import { SessionWatch } from "../../src/lease/internal/store/sessionWatch.ts"
+import { TableRecovery } from "../../src/lease/internal/store/tableRecovery.ts"
 import * as Plant from "../planted/plant.ts"
 import { scaled } from "../support/scale.ts"
 
@@ -80,6 +82,127 @@ it(`a lease in a store has one holder, in ${seeds} runs with deploys and faults`
   assert(found._tag === "Held", Simulation.format(found))
 })
 
+/** Random faults. In about half of the runs, the store is also down when the nodes first use it. */
+const faultsFromTheStart = Arbitrary.map(
+  Fault.arbitraryUnsafe(nodes, {
+    kinds: ["Crash", "Pause", "StoreOutage"],
+    minFaults: 3,
+    maxFaults: 8,
+    within: "12 seconds",
+    longest: "3 seconds",
+    stayDown: false,
+    moves: false
+  }),
+  (schedule): Fault.Schedule => {
+    const firstOutage = Fault.storeOutage({ mode: "refuse", for: 300 * schedule.length })
+    return [...schedule.length % 2 === 0 ? [firstOutage] : [], ...schedule.map(isolate)]
+  }
+)
+
+/** Deletes the table, and in half of the cases all other records too. */
+const loseRecords = Effect.gen(function*() {
+  const store = yield* LeaseStore
+  const records = yield* store.list
+  const table = records.find(({ key }) => key === "leases")
+  if (table === undefined || !(yield* store.delete(table.key, table.version))) return
+  if (yield* Random.nextBoolean) return
+  yield* Effect.forEach(records, ({ key, version }) => store.delete(key, version), { concurrency: "unbounded" })
+})
+
+/** The layer of a node that runs `tasks`, and whose store is replaced by the result of `spy`. */
+const layerTasks = (
+  tasks: ReadonlyArray<Effect.Effect<unknown, unknown, Lease.Lease | LeaseStore>>,
+  spy: (store: Store) => Store
+) =>
+  Layer.effectDiscard(Effect.forEach(tasks, (task) => Effect.forkScoped(Effect.ignore(task)))).pipe(
+    Layer.provideMerge(
+      Layer.provide(Lease.layer({ duration: "1 second" }), Layer.effect(LeaseStore, LeaseStore.useSync(spy)))
+    )
+  )
+
+const exploreLosses = (seeds: number) => {
+  let run = { hasHadTable: false, isExcused: false, now: () => 0 }
+  // A process that has never seen the table cannot notice its loss, so a run with such a process is excused.
+  const spy = (store: Store): Store => {
+    let hasSeenTable = false
+    const list = Effect.suspend(() => {
+      const { hasHadTable } = run
+      return Effect.map(store.list, (records) => {
+        hasSeenTable ||= records.some(({ key }) => key === "leases")
+        run.hasHadTable ||= hasSeenTable
+        run.isExcused ||= hasHadTable && !hasSeenTable
+        return records
+      })
+    })
+    return { ...store, list }
+  }
+  const oneHolder = Invariant.watching<Lease.Lease>(Invariant.leases.name, (sim) => {
+    run = { hasHadTable: false, isExcused: false, now: sim.now }
+    return Effect.map(Invariant.leases.watch(sim), (check) => Effect.suspend(() => run.isExcused ? Effect.void : check))
+  })
+  const loseSoon = Effect.gen(function*() {
+    yield* Effect.sleep(yield* Random.nextBetween(1000, 10_000))
+    if (run.now() < 10_000) yield* loseRecords
+  })
+  return Simulation.explore({
+    nodes,
+    seeds,
+    // The drift is a fault that lasts beyond all losses, so that `isHeldAgain` does not count the time of a recovery.
+    faults: Arbitrary.map(faultsFromTheStart, (faults) => [...faults, Fault.clockDrift("n0", 1.01, { for: 13_000 })]),
+    layer: layerTasks([...names.map(work), loseSoon], spy),
+    invariants: [oneHolder, isHeldAgain],
+    checkEvery: "20 millis",
+    settle: "6 seconds",
+    maxShrinks: 0
+  })
+}
+
+it("a lease has one holder although the store loses its records", { timeout: 3_600_000 }, () => {
+  const found = exploreLosses(scaled(15, 1000))
+  assert(found._tag === "Held", Simulation.format(found))
+})
+
+it("a finished run is never due again while other jobs come and go", { timeout: 3_600_000 }, () => {
+  let run = { finishedUntil: 0, isDueAgain: false }
+  const spy = (store: Store): Store => ({
+    ...store,
+    compareAndSet: Effect.fnUntraced(function*(key, expected, value) {
+      const { finishedUntil } = run
+      const version = yield* store.compareAndSet(key, expected, value)
+      if (key !== "leases" || Option.isNone(version)) return version
+      const { forgottenUntil = 0, runs }: LeaseTable = JSON.parse(value)
+      const time = new Map(runs).get("invoices")?.time
+      run.isDueAgain ||= (time ?? forgottenUntil) < finishedUntil
+      run.finishedUntil = Math.max(run.finishedUntil, time ?? 0)
+      return version
+    })
+  })
+  const staysFinished = Invariant.watching("a finished run stays finished", () => {
+    run = { finishedUntil: 0, isDueAgain: false }
+    return Effect.succeed(Effect.suspend(() => run.isDueAgain ? Effect.fail("the run is due again") : Effect.void))
+  })
+  // About 500 jobs with such long names fill the table.
+  const reminder = Effect.flatMap(
+    Random.nextInt,
+    (id) => Lease.cron(String(id).padEnd(128, "x"), "0 9 * * *", Effect.void)
+  )
+  const reminders = Effect.replicateEffect(Effect.ignore(reminder), 70, { concurrency: "unbounded" }).pipe(
+    Effect.timeoutOption("1 second"),
+    Effect.delay("1 second"),
+    Effect.repeat({ times: 4 })
+  )
+  const found = Simulation.explore({
+    nodes,
+    seeds: scaled(1, 100),
+    faults: faultsFromTheStart,
+    layer: layerTasks([Lease.cron("invoices", "3 * * * * *", Effect.void), reminders], spy),
+    invariants: [Invariant.leases, staysFinished],
+    settle: "3 seconds",
+    maxShrinks: 0
+  })
+  assert(found._tag === "Held", Simulation.format(found))
+})
+
 describe("the search finds a planted bug within 50 seeds", () => {
   const finds = (problem: string, plant: Plant.Plant, changeStore?: (store: Store) => Partial<Store>) => {
     const found = Plant.during(plant, () => explore(50, { kinds: ["Crash", "Pause", "StoreOutage"] }, changeStore))
@@ -87,6 +210,12 @@ describe("the search finds a planted bug within 50 seeds", () => {
     assert.strictEqual(found._tag, "Broken")
   }
   const twoHolders = "a lease has one holder"
+
+  it("a node only creates a lost table again", () => {
+    const plant = Plant.method(TableRecovery.prototype, "isLost", () => () => false)
+    const found = Plant.during(plant, () => exploreLosses(50))
+    assert.include(Simulation.format(found), "hold the lease")
+  })
 
   it("a node adds no margin for clocks that run at different rates", () =>
     finds(

@@ -3,6 +3,7 @@
  *
  * The URL contains a password, so no message of this module quotes the URL.
  */
+import { SqlConnections } from "@effect-gossip/core/internal"
 import { LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/Lease"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -88,7 +89,8 @@ const openPostgres = Effect.fnUntraced(function*(text: string) {
   const checkConnection = Effect.mapError(Effect.asVoid(sql`SELECT 1`), (error) => {
     const cause = `cannot connect to PostgreSQL at ${server}: ${explainFailure(error)} `
       + "in the option databaseUrl (GOSSIP_DATABASE_URL)"
-    return new LeaseError({ reason: new LeaseStoreFailed({ operation: "open", cause }) })
+    const isOutage = SqlConnections.isOutage(error)
+    return new LeaseError({ reason: new LeaseStoreFailed({ operation: "open", cause, isOutage }) })
   })
   return { sql, checkConnection } satisfies Database
 })

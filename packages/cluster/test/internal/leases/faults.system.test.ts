@@ -1,3 +1,4 @@
+import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import { Fault, Invariant, type Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
@@ -35,6 +36,26 @@ it.simulation("no shard moves while 5% of the datagrams are lost", {
   invariants: [ClusterTest.allServed({ within: "15 seconds" }), Invariant.leases],
   checkEvery: "250 millis"
 }, (sim) => sim.advance(isScale ? "1 hour" : "2 minutes"))
+
+const emptyStore = Effect.gen(function*() {
+  const store = yield* LeaseStore
+  const records = yield* store.list
+  yield* Effect.forEach(records, ({ key, version }) => store.delete(key, version), { concurrency: "unbounded" })
+})
+
+it.simulation("no shard has two owners after the store was emptied, and all shards are served again", {
+  nodes: 3,
+  protocol,
+  layer: ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 30 } }),
+  invariants: [ClusterTest.oneOwner, Invariant.leases, ClusterTest.allServed({ within: "15 seconds" })],
+  checkEvery: "50 millis"
+}, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.advance("12 seconds")
+    yield* sim.inject(Fault.storeOutage({ group: ["n2"], mode: "refuse", for: "3 seconds" }))
+    yield* sim.on("n0", emptyStore)
+    yield* sim.advance("20 seconds")
+  }))
 
 /** The number of calls that a node is handling. */
 class Calls extends Context.Service<Calls, { count: number }>()("test/Calls") {}

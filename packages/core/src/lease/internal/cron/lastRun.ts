@@ -12,9 +12,6 @@
 import * as Schema from "effect/Schema"
 import { Incarnation, Uint32 } from "../../../internal/fields.ts"
 
-/** Maximum number of jobs whose last run is kept. */
-export const maxJobs = 500
-
 /** The attempts of a job that have started since its last finished run. */
 export const Attempts = Schema.Struct({
   /**

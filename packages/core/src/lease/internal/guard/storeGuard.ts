@@ -131,7 +131,12 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
   const node = yield* Kernel
   const clock = yield* Clock.Clock
   const lifecycle = yield* Lifecycle
-  const condition = yield* (yield* Readiness).add("leases", "the lease store has not answered yet")
+  const readiness = yield* Readiness
+  // A node that already serves requests becomes unready only for an active rival. Otherwise its first lock during an
+  // outage of the store would take it out of the load balancer.
+  const isServing = readiness.hasBeenReadyUnsafe()
+  const condition = yield* readiness.add("leases", "the lease store has not answered yet")
+  if (isServing) yield* condition.met
   const { address } = node
   /** Open while this node is `Active`. */
   const passed = Latch.makeUnsafe()
@@ -158,7 +163,9 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
       yield* Effect.andThen(condition.met, passed.open)
       return yield* awaitRival(rivals, age, duration)
     })
-    yield* condition.missing("this node is still checking that the other nodes use the same lease store")
+    if (!isServing) {
+      yield* condition.missing("this node is still checking that the other nodes use the same lease store")
+    }
     publish("Checking")
     for (let interval = minInterval;; interval = Math.min(maxInterval, 2 * interval)) {
       const found = yield* findObstacle(rivals)
@@ -170,8 +177,9 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
       }
       const obstacle = found ?? (yield* becomeActive)
       yield* passed.close
+      yield* client.cancelWaits
       publish(obstacle.state)
-      yield* condition.missing(obstacle.reason)
+      if (!isServing || obstacle.rivalAge !== undefined) yield* condition.missing(obstacle.reason)
       if (obstacle.rivalAge !== undefined) {
         node.warn(
           "other lease store",

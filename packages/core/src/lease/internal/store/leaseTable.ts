@@ -28,10 +28,12 @@ export const LeaseTable = Schema.Struct({
     wait: Uint32
   })),
   holders: Schema.Array(Schema.Struct({ session: SessionKey, node: NodeId, names: Schema.Array(LeaseName) })),
-  /** The sessions that wait for a lease, in the order in which they have asked for it. */
+  /** The sessions that wait for a lock, in the order of their requests. The standbys of a job are not listed. */
   waiters: Schema.Array(Schema.Struct({ session: SessionKey, name: LeaseName })),
   /** The record of each scheduled job (`Lease.cron`), with the least recently changed one first. */
-  runs: Schema.Array(Schema.Tuple([LeaseName, LastRun]))
+  runs: Schema.Array(Schema.Tuple([LeaseName, LastRun])),
+  /** The latest `time` of all job records that were dropped to make room. See `tableRoom.ts`. */
+  forgottenUntil: Schema.optionalKey(Incarnation)
 })
 
 export type LeaseTable = typeof LeaseTable.Type
@@ -61,6 +63,9 @@ export const withoutSessions = (table: LeaseTable, ended: ReadonlySet<string>): 
     holders: table.holders.filter(({ session }) => !ended.has(session)),
     waiters: table.waiters.filter(({ session }) => !ended.has(session))
   }
+
+export const heldNames = ({ holders }: LeaseTable): ReadonlySet<string> =>
+  new Set(holders.flatMap(({ names }) => names))
 
 /** Maps the leases whose names start with `prefix` to the names of their holders. */
 export const holdersOf = ({ holders }: LeaseTable, prefix: string): ReadonlyMap<string, string> =>

@@ -15,8 +15,9 @@
  *
  * @pure
  */
-import { isNewer, keepUnknownFields, type LastRun, maxJobs } from "../cron/lastRun.ts"
-import { type LeaseTable, withClaim } from "./leaseTable.ts"
+import { isNewer, keepUnknownFields, type LastRun } from "../cron/lastRun.ts"
+import { heldNames, type LeaseTable, withClaim } from "./leaseTable.ts"
+import { type Request, TableRoom } from "./tableRoom.ts"
 
 /** A lease that this node holds. */
 export interface Holding {
@@ -62,6 +63,15 @@ export interface Plan {
   readonly session: string
   readonly asked: ReadonlyArray<string>
   readonly granted: ReadonlySet<string>
+  /** The leases for which the table has no room. */
+  readonly refused: ReadonlySet<string>
+}
+
+/** A job that this process schedules. */
+export interface ScheduledJob {
+  readonly name: string
+  /** Returns the record to write if the table has none. No run may be due at or before the Unix time `notBefore`. */
+  readonly firstRecord: (notBefore: number) => LastRun
 }
 
 export class SessionLeases {
@@ -77,9 +87,15 @@ export class SessionLeases {
   readonly #waiting = new Set<string>()
   /** The records of scheduled jobs that are not in the store yet, by the name of the job. */
   readonly #runs = new Map<string, LastRun>()
+  /** The standing requests for which the table had no room. A name stays here until it is released. */
+  readonly #refused = new Set<string>()
+  /** The scheduled jobs by their names. A process can schedule the same name several times. */
+  readonly #jobs = new Map<string, ReadonlyArray<ScheduledJob>>()
+  readonly #room: TableRoom
 
   constructor(options: Options) {
     this.#options = options
+    this.#room = new TableRoom(options.duration)
   }
 
   /** The key of the session, unless it has expired. */
@@ -108,6 +124,7 @@ export class SessionLeases {
   /** Records that the store has confirmed a renewal, which the process sent at `sentAt`. */
   renewed(key: string, sentAt: Moment): void {
     this.expire()
+    if (this.session === undefined) this.#room.reset()
     this.#session = { key, renewedAt: sentAt }
   }
 
@@ -155,13 +172,41 @@ export class SessionLeases {
    */
   giveUp(): void {
     this.#asked.clear()
+    this.#room.reset()
   }
 
-  /** Asks for a lease until it is granted or released. Returns whether the request is new. */
+  /** Asks for a lease until it is granted, refused or released. Returns whether the request is new. */
   wait(name: string): boolean {
-    if (this.#waiting.has(name) || this.holding(name) !== undefined) return false
+    if (this.#waiting.has(name) || this.#refused.has(name) || this.holding(name) !== undefined) return false
     this.#waiting.add(name)
     return true
+  }
+
+  isWaiting(name: string): boolean {
+    return this.#waiting.has(name)
+  }
+
+  isRefused(name: string): boolean {
+    return this.#refused.has(name)
+  }
+
+  cancelWaits(): void {
+    this.#waiting.clear()
+  }
+
+  /** Registers a job. From now on, the process waits for the job's lease without a place in the queue. */
+  schedule(job: ScheduledJob): void {
+    this.#jobs.set(job.name, [...this.#jobs.get(job.name) ?? [], job])
+  }
+
+  unschedule(job: ScheduledJob): void {
+    const others = this.#jobs.get(job.name)?.filter((other) => other !== job) ?? []
+    if (others.length === 0) this.#jobs.delete(job.name)
+    else this.#jobs.set(job.name, others)
+  }
+
+  isScheduled(name: string): boolean {
+    return this.#jobs.has(name)
   }
 
   refresh(names: ReadonlyArray<string>): ReadonlyArray<string> {
@@ -173,6 +218,7 @@ export class SessionLeases {
 
   /** Releases leases, and cancels the requests for them. Returns whether the table may need a change. */
   release(names: ReadonlyArray<string>): boolean {
+    for (const name of names) this.#refused.delete(name)
     const known = names.filter((name) => this.#leases.has(name) || this.#isWanted(name))
     if (known.some((name) => this.holding(name) === undefined)) this.expire()
     for (const name of known) {
@@ -194,10 +240,8 @@ export class SessionLeases {
   /**
    * Applies the local state to a table that was just read, and returns the table to write. Returns `undefined` if the
    * process has no valid session.
-   *
-   * @param mayGrow whether the table has room for more entries
    */
-  plan(current: LeaseTable, mayGrow: boolean): Plan | undefined {
+  plan(current: LeaseTable): Plan | undefined {
     this.expire()
     const { session } = this
     if (session === undefined) return undefined
@@ -205,15 +249,39 @@ export class SessionLeases {
     this.#drop("Lost", [...this.#leases.keys()].filter((name) => !listed.has(name)), "the lease store has lost a write")
 
     const asked = [...this.#asked]
-    const { granted, table } = withClaim(current, {
+    const { monotonic } = this.#options.now()
+    this.#room.observe(current, (name) => this.isScheduled(name), monotonic)
+    const requests = this.#newRequests(current, session)
+    const { postponed, refused, table: withRoom } = this.#room.admit(current, requests, monotonic)
+    const fits = (name: string) => !refused.has(name) && !postponed.has(name)
+    const { granted, table } = withClaim(withRoom, {
       session,
       node: this.#options.node,
       held: [...this.#leases.keys()],
-      wanted: new Set([...asked, ...this.#waiting].filter((name) => mayGrow && !this.#leases.has(name))),
-      waiting: this.#waiting
+      wanted: new Set([...asked, ...this.#waiting].filter((name) => fits(name) && !this.#leases.has(name))),
+      waiting: new Set([...this.#waiting].filter((name) => !this.isScheduled(name)))
     })
     const token = granted.size === 0 ? table.token : this.#tokenAfter(table.token)
-    return { session, asked, granted, table: { ...table, token, runs: this.#withRuns(table.runs, mayGrow) } }
+    const newJobs = requests.flatMap(({ kind, names }) => kind === "Job" ? names.filter(fits) : [])
+    return { session, asked, granted, refused, table: { ...table, token, runs: this.#withRuns(table, newJobs) } }
+  }
+
+  /** Returns the requests that need room. A job with a record, or a lock in the queue, already has its room. */
+  #newRequests(table: LeaseTable, session: string): ReadonlyArray<Request> {
+    if (this.#waiting.size === 0 && this.#asked.size === 0) return []
+    const recorded = new Map(table.runs)
+    const queued = new Set(table.waiters.filter((waiter) => waiter.session === session).map(({ name }) => name))
+    const requests: Array<Request> = []
+    for (const name of this.#waiting) {
+      if (this.isScheduled(name)) {
+        // During a recovery, a job gets no first record, because another process may still write back the real one.
+        if (!recorded.has(name) && table.recovery === undefined) requests.push({ kind: "Job", names: [name] })
+      } else if (!queued.has(name)) requests.push({ kind: "Lock", names: [name] })
+    }
+    if (this.#asked.size === 0) return requests
+    const held = heldNames(table)
+    const names = [...this.#asked].filter((name) => !held.has(name) && !this.#waiting.has(name))
+    return [...requests, { kind: "Batch", names }]
   }
 
   #tokenAfter(stored: number): number {
@@ -221,18 +289,31 @@ export class SessionLeases {
     return Math.max(stored + 1, lastToken + 1, Math.ceil(now().unix))
   }
 
-  #withRuns(stored: LeaseTable["runs"], mayGrow: boolean): LeaseTable["runs"] {
-    const runs = new Map(stored)
+  /** Returns the job records of a table, with the first records of `newJobs` and the pending records. */
+  #withRuns(table: LeaseTable, newJobs: ReadonlyArray<string>): LeaseTable["runs"] {
+    if (newJobs.length === 0 && this.#runs.size === 0) return table.runs
+    const runs = new Map(table.runs)
+    // A time in the future comes from a wrong clock, and must not delay all new jobs.
+    const notBefore = Math.min(table.forgottenUntil ?? 0, this.#options.now().unix)
+    for (const name of newJobs) runs.set(name, this.#jobs.get(name)![0]!.firstRecord(notBefore))
     for (const [name, run] of this.#runs) {
       const last = runs.get(name)
-      if (!isNewer(run, last)) this.#runs.delete(name)
-      else if (runs.delete(name) || mayGrow) runs.set(name, keepUnknownFields(last, run))
+      // If the job's record was dropped, the pending one has no room until the job is accepted again.
+      const hasRoom = last !== undefined || this.#leases.has(name)
+      if (!hasRoom && this.isScheduled(name)) continue
+      if (hasRoom && isNewer(run, last)) {
+        runs.delete(name)
+        runs.set(name, keepUnknownFields(last, run))
+      } else this.#runs.delete(name)
     }
-    return [...runs].slice(-maxJobs)
+    return [...runs]
   }
 
   /** Records that the store contains the table of a plan. */
-  confirm({ asked, granted, session, table }: Plan): void {
+  confirm({ asked, granted, refused, session, table }: Plan): void {
+    for (const name of refused) {
+      if (this.#waiting.delete(name)) this.#refused.add(name)
+    }
     const names = session === this.session ? [...granted].filter((name) => this.#isWanted(name)) : []
     for (const name of asked) this.#asked.delete(name)
     const refreshedAt = this.#options.now().monotonic

@@ -34,7 +34,8 @@ import { fail, type LeaseError, LeaseStoreFailed } from "../../errors.ts"
 import type { LeaseStore } from "../../LeaseStore.ts"
 import type { LastRun } from "../cron/lastRun.ts"
 import { holdersOf, type LeaseTable } from "./leaseTable.ts"
-import { type Change, SessionLeases } from "./sessionLeases.ts"
+import { QueuePolling } from "./queuePolling.ts"
+import { type Change, type ScheduledJob, SessionLeases } from "./sessionLeases.ts"
 import { withDeadline } from "./storeDeadline.ts"
 import * as StoreSession from "./storeSession.ts"
 import * as StoreTable from "./storeTable.ts"
@@ -146,7 +147,11 @@ export const make = Effect.fnUntraced(function*(
 
   const hasWork = Latch.makeUnsafe()
   const hasTriedSession = Latch.makeUnsafe()
-  const roundEnded = Latch.makeUnsafe()
+  const polling = new QueuePolling()
+  /** Has a latch for each lease for which a fiber waits, so that a round does not have to wake all standbys. */
+  const turns = new Map<string, Latch.Latch>()
+  /** The jobs whose `onAccepted` has not been called yet. */
+  const newJobs = new Map<ScheduledJob, () => void>()
   /** The result of the round that starts next: the table, or `undefined` if the store has failed. */
   let nextRound = Deferred.makeUnsafe<LeaseTable | undefined>()
   let hasRoundFailed = false
@@ -171,6 +176,21 @@ export const make = Effect.fnUntraced(function*(
     }
   })
 
+  /** Wakes those who wait for the result of a round. `updated` is `undefined` if the round has failed. */
+  const notify = Effect.fnUntraced(function*(updated: LeaseTable | undefined) {
+    for (const [name, turn] of Array.from(turns)) {
+      const isStandby = leases.isScheduled(name) && leases.isWaiting(name)
+      if (!isStandby) yield* turn.release
+    }
+    if (newJobs.size === 0) return
+    const recorded = new Map(updated?.runs)
+    for (const [job, onAccepted] of newJobs) {
+      if (updated !== undefined && !recorded.has(job.name)) continue
+      newJobs.delete(job)
+      onAccepted()
+    }
+  })
+
   const runRound = Effect.gen(function*() {
     const startedAt = now()
     const result = nextRound
@@ -181,12 +201,14 @@ export const make = Effect.fnUntraced(function*(
     hasRoundFailed = updated === undefined
     if (hasRoundFailed) leases.giveUp()
     yield* Deferred.succeed(result, updated)
-    yield* roundEnded.release
-    if (hasRoundFailed) {
+    yield* notify(updated)
+    if (updated === undefined) {
       yield* hasNews.release
       return yield* Effect.sleep(Math.max(1, startedAt + times.retry - now()))
     }
-    yield* Effect.timeoutOption(hasWork.await, Math.min(times.poll, Math.ceil(table.nextExpiry() - now())))
+    polling.observe(updated, leases.session, now())
+    const pause = Math.ceil(Math.min(polling.pause(now()), table.nextExpiry() - now()))
+    yield* Effect.timeoutOption(hasWork.await, Math.min(times.poll, pause))
   })
 
   /** Starts a round, and waits for its result. */
@@ -247,15 +269,28 @@ export const make = Effect.fnUntraced(function*(
       return names.filter(isHeld)
     }),
     /**
-     * Asks for a lease, and stays in the queue of its waiters until the lease is granted or `release` is called.
+     * Asks for a lease, and keeps asking until the lease is granted or refused, or until `release` is called.
      * Returns the last known holder.
      */
     acquireInTurn: Effect.fnUntraced(function*(name: string) {
       if (leases.wait(name)) yield* round(duration)
       return latest?.table.holders.find(({ names }) => names.includes(name))?.node
     }),
-    /** Waits for the end of the next round, unless this node holds the lease. Call `acquireInTurn` again then. */
-    awaitTurn: (name: string) => Effect.suspend(() => isHeld(name) ? Effect.void : roundEnded.await),
+    /**
+     * Waits for the end of the next round, if the request for the lease is still open. The standby of a job waits until
+     * its request has ended. Call `acquireInTurn` again then. Only one fiber may wait for each name.
+     */
+    awaitTurn: (name: string) =>
+      Effect.suspend(() => {
+        if (!leases.isWaiting(name)) return Effect.void
+        const turn = Latch.makeUnsafe()
+        turns.set(name, turn)
+        return Effect.ensuring(turn.await, Effect.sync(() => turns.delete(name)))
+      }),
+    /** Returns whether the table had no room for the request of `acquireInTurn`. */
+    isRefused: (name: string) => leases.isRefused(name),
+    /** Cancels all requests of `acquireInTurn`, so that their fibers ask again. */
+    cancelWaits: Effect.sync(() => leases.cancelWaits()),
     refresh: (names: ReadonlyArray<string>) => Effect.sync(() => leases.refresh(names)),
     release: (names: ReadonlyArray<string>) =>
       Effect.suspend(() => leases.release(names) ? Effect.asVoid(round(times.timeout)) : Effect.void),
@@ -275,13 +310,26 @@ export const make = Effect.fnUntraced(function*(
       return yield* fail(new LeaseStoreFailed({ operation: "list", cause: "the store has not answered recently" }))
     }),
     lastRuns: {
+      /** Registers a job until the scope closes. `OnJobAccepted` describes `onAccepted`. */
+      schedule: (job: ScheduledJob, onAccepted: () => void) =>
+        Effect.acquireRelease(
+          Effect.sync(() => {
+            leases.schedule(job)
+            newJobs.set(job, onAccepted)
+          }),
+          () =>
+            Effect.sync(() => {
+              leases.unschedule(job)
+              newJobs.delete(job)
+            })
+        ),
       /** Keeps the new record of a scheduled job in memory. The next round writes it to the store. */
       record: (name: string, run: LastRun) => leases.record(name, run),
       /**
        * Writes the pending record of a job, if there is one, and returns the job's newest record in the store. Waits
        * until the store answers.
        */
-      exchange: (name: string) => Effect.map(freshTable, ({ runs }) => new Map(runs).get(name)),
+      exchange: (name: string) => Effect.map(freshTable, ({ runs }) => runs.find(([job]) => job === name)?.[1]),
       /** Returns the newest record that this process has seen, without a request. */
       known: (name: string) => latest?.table.runs.find(([job]) => job === name)?.[1]
     }

@@ -11,22 +11,17 @@
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { toUtf8 } from "../../../internal/bytes.ts"
+import { makeWarn } from "../../../internal/warnings.ts"
 import { LocalNode } from "../../../node/LocalNode.ts"
 import { fail, LeaseStoreFailed } from "../../errors.ts"
-import { type Entry, type LeaseStore, maxValueSize } from "../../LeaseStore.ts"
+import type { Entry, LeaseStore } from "../../LeaseStore.ts"
 import * as Table from "./leaseTable.ts"
 import type { SessionLeases } from "./sessionLeases.ts"
 import { sessionPrefix } from "./sessionRecord.ts"
 import { SessionWatch } from "./sessionWatch.ts"
 import { randomId } from "./storeSession.ts"
 import { TableRecovery } from "./tableRecovery.ts"
-
-/**
- * Above this size in bytes, the table takes no new entries. The limit is 10,000 bytes below the maximum size of a
- * record, because the numbers in the existing entries can still get more digits.
- */
-const maxTableSize = maxValueSize - 10_000
+import { maxTableSize } from "./tableRoom.ts"
 
 /** Maximum number of sessions that a process ends at the same time. */
 const concurrency = 8
@@ -40,6 +35,7 @@ export const make = Effect.fnUntraced(
     onTable: (table: Table.LeaseTable) => Effect.Effect<unknown>
   ) {
     const node = yield* LocalNode
+    const warn = yield* makeWarn({ node: node.id })
     const watch = new SessionWatch()
     const recovery = new TableRecovery()
     /** The table that this process has last read or written. */
@@ -98,7 +94,7 @@ export const make = Effect.fnUntraced(
     let hasWarned = false
     const warnAboutLoss = (table: Table.LeaseTable): void => {
       if (table.recovery !== undefined && !hasWarned) {
-        node.warn(
+        warn(
           "lost lease table",
           `the lease store has lost its records, so no lease is granted for at least ${table.recovery.wait} ms, `
             + "until all earlier leases have expired. Do not drop, empty or restore the lease store while nodes run"
@@ -107,18 +103,13 @@ export const make = Effect.fnUntraced(
       hasWarned = table.recovery !== undefined
     }
 
-    const planWithinLimit = (table: Table.LeaseTable) => {
-      const plan = leases.plan(table, true)
-      if (plan === undefined || Table.isSameTable(plan.table, table)) return plan
-      if (toUtf8(Table.encodeTable(plan.table)).length <= maxTableSize) return plan
+    const warnAboutRefusal = () =>
       node.warn(
         "lease table",
-        `leases are refused, because the lease table would exceed ${maxTableSize} bytes. ` +
+        `leases are refused, because the lease table of ${maxTableSize} bytes has no room for them. ` +
           `Use fewer or shorter lease names`,
         { kind: "LeasesRefused", severity: "Error" }
       )
-      return leases.plan(table, false)
-    }
 
     /** Writes all local changes at once. Returns the table, or `undefined` if another process has written first. */
     const update = Effect.gen(function*() {
@@ -129,7 +120,7 @@ export const make = Effect.fnUntraced(
       watch.observe(sessions, now())
       const checked = yield* checkForLoss(stored, entry !== undefined, sessions)
       const current = Table.withoutSessions(checked, yield* endSessions(entries, checked))
-      const plan = planWithinLimit(recovery.advance(current, leases.session, watch.longestLife, now()))
+      const plan = leases.plan(recovery.advance(current, leases.session, watch.longestLife, now()))
       if (plan === undefined) {
         return yield* fail(
           new LeaseStoreFailed({ operation: "compareAndSet", cause: "the session was not renewed in time" })
@@ -142,6 +133,7 @@ export const make = Effect.fnUntraced(
       }
       recovery.confirm(plan.table)
       warnAboutLoss(plan.table)
+      if (plan.refused.size > 0) warnAboutRefusal()
       leases.confirm(plan)
       yield* onTable(plan.table)
       return plan.table

@@ -18,16 +18,21 @@
  */
 import { isNewer } from "../cron/lastRun.ts"
 import type { LeaseTable } from "./leaseTable.ts"
+import { withoutExcessRecords } from "./tableRoom.ts"
 
 type Recovery = NonNullable<LeaseTable["recovery"]>
 
 /** Adds the token and the job records of an earlier table, where they are newer. */
 const writeBack = (table: LeaseTable, earlier: LeaseTable): LeaseTable => {
-  const runs = new Map(table.runs)
+  // Put the records that only the earlier table has first, so that they are dropped first if there is no room.
+  const stored = new Map(table.runs)
+  const runs = new Map([...earlier.runs.filter(([name]) => !stored.has(name)), ...stored])
   for (const [name, run] of earlier.runs) {
     if (isNewer(run, runs.get(name))) runs.set(name, run)
   }
-  return { ...table, token: Math.max(table.token, earlier.token), runs: [...runs] }
+  const token = Math.max(table.token, earlier.token)
+  const forgottenUntil = Math.max(table.forgottenUntil ?? 0, earlier.forgottenUntil ?? 0)
+  return withoutExcessRecords({ ...table, token, forgottenUntil, runs: [...runs] })
 }
 
 export class TableRecovery {
