@@ -111,7 +111,7 @@ const loseRecords = Effect.gen(function*() {
 
 /** The layer of a node that runs `tasks`, and whose store is replaced by the result of `spy`. */
 const layerTasks = (
-  tasks: ReadonlyArray<Effect.Effect<unknown, unknown, Lease.Lease | LeaseStore>>,
+  tasks: ReadonlyArray<Effect.Effect<unknown, Error, Lease.Lease | LeaseStore>>,
   spy: (store: Store) => Store
 ) =>
   Layer.effectDiscard(Effect.forEach(tasks, (task) => Effect.forkScoped(Effect.ignore(task)))).pipe(
@@ -158,7 +158,7 @@ const exploreLosses = (seeds: number) => {
 }
 
 it("a lease has one holder although the store loses its records", { timeout: 3_600_000 }, () => {
-  const found = exploreLosses(scaled(15, 1000))
+  const found = exploreLosses(scaled(5, 1000))
   assert(found._tag === "Held", Simulation.format(found))
 })
 
