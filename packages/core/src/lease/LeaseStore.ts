@@ -15,6 +15,7 @@ import * as Option from "effect/Option"
 import type { Address } from "../Address.ts"
 import { layerPart } from "../internal/parts.ts"
 import type { LeaseError, LeaseStoreFailed } from "./errors.ts"
+import { maxRecordSize } from "./internal/store/leaseTable.ts"
 import { decodeSession } from "./internal/store/sessionRecord.ts"
 
 /**
@@ -23,7 +24,7 @@ import { decodeSession } from "./internal/store/sessionRecord.ts"
  * @category constants
  * @since 0.1.0
  */
-export const maxValueSize = 250_000
+export const maxValueSize = maxRecordSize
 
 /**
  * A record in a store.

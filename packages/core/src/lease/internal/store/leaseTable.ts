@@ -10,6 +10,9 @@ import { SessionKey } from "./sessionRecord.ts"
 
 export const tableKey = "leases"
 
+/** The size of the largest record in bytes. It must fit into the annotations of a Kubernetes object, which take 256 KiB. */
+export const maxRecordSize = 250_000
+
 /** The name of a lease, which has the same limits as the name of a node. */
 export const LeaseName = ClusterName
 

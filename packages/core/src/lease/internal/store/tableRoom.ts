@@ -13,14 +13,13 @@
  * @pure
  */
 import { toUtf8 } from "../../../internal/bytes.ts"
-import { maxValueSize } from "../../LeaseStore.ts"
-import { heldNames, type LeaseTable } from "./leaseTable.ts"
+import { heldNames, type LeaseTable, maxRecordSize } from "./leaseTable.ts"
 
 /**
  * Above this size in bytes, the table takes no new requests. The rest of the record is for what cannot be refused, such
  * as the entry of a session that takes over a job.
  */
-export const maxTableSize = maxValueSize - 10_000
+export const maxTableSize = maxRecordSize - 10_000
 
 /** The bytes that all jobs together may reserve. That is enough for 1,000 names of 20 bytes, and leaves room for locks. */
 const roomForJobs = 220_000
@@ -69,7 +68,7 @@ const dropRecords = (table: LeaseTable, candidates: ReadonlyArray<string>, size:
 /** Drops the first records until the others fit. A recovery needs this, because it merges the records of two tables. */
 export const withoutExcessRecords = (table: LeaseTable): LeaseTable => {
   const names = table.runs.map(([name]) => name)
-  const room = Math.min(roomForJobs, maxValueSize - sizeWithoutJobs(table))
+  const room = Math.min(roomForJobs, maxRecordSize - sizeWithoutJobs(table))
   return dropRecords(table, names, sizeOfJobs(names) - room)
 }
 
