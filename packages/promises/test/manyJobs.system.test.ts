@@ -40,6 +40,7 @@ it("does not repeat a finished run after many other jobs have come and gone", as
 
   for (const batch of ["first", "second"]) {
     const jobs = await scheduleAll(c, namesOf(batch, 300, 128))
+    await cluster.advance(400)
     await Promise.all(jobs.map((job) => job.stop()))
   }
   await a.close()
