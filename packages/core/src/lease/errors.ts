@@ -63,7 +63,9 @@ export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("Le
   /** True if the store has answered, but has a table or a format version that this release cannot use. */
   isIncompatible: Schema.optionalKey(Schema.Boolean),
   operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
-  cause: Schema.Defect()
+  cause: Schema.Defect(),
+  /** True if a SQL database is unreachable or busy, so that a later attempt can succeed with the same settings. */
+  isOutage: Schema.optionalKey(Schema.Boolean)
 }) {
   override get message() {
     return `the operation ${this.operation} of the lease store failed: ${describe(this.cause)}`

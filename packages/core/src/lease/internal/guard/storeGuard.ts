@@ -131,27 +131,41 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
   const node = yield* Kernel
   const clock = yield* Clock.Clock
   const lifecycle = yield* Lifecycle
-  const condition = yield* (yield* Readiness).add("leases", "the lease store has not answered yet")
+  const readiness = yield* Readiness
+  // A node that already serves requests becomes unready only for an active rival. Otherwise its first lock during an
+  // outage of the store would take it out of the load balancer.
+  const isServing = readiness.hasBeenReadyUnsafe()
+  const condition = yield* readiness.add("leases", "the lease store has not answered yet")
+  if (isServing) yield* condition.met
   const { address } = node
   /** Open while this node is `Active`. */
   const passed = Latch.makeUnsafe()
   let claim: (() => Claim) | undefined
 
   const check = Effect.gen(function*() {
-    const source = `the lease store ${yield* client.storeId}`
-    const rivals = new Rivals({ address, source })
+    yield* client.firstAnswer
+    // Read the id each time, because it changes if the store loses the table and a new process creates the next one.
+    const self = {
+      address,
+      get source() {
+        return `the lease store ${client.storeId()}`
+      }
+    }
+    const rivals = new Rivals(self)
     const publish = (state: Obstacle["state"]) => {
       const rival = state === "Waiting" ? rivals.known[0] : undefined
-      claim = () => ({ source, address, state, ...rival && { rival } })
+      claim = () => ({ ...self, state, ...rival && { rival } })
     }
     const becomeActive = Effect.gen(function*() {
       const since = monotonicMillis(clock)
       const age = () => Math.floor(monotonicMillis(clock) - since)
-      claim = () => ({ source, address, state: "Active", age: age() })
+      claim = () => ({ ...self, state: "Active", age: age() })
       yield* Effect.andThen(condition.met, passed.open)
       return yield* awaitRival(rivals, age, duration)
     })
-    yield* condition.missing("this node is still checking that the other nodes use the same lease store")
+    if (!isServing) {
+      yield* condition.missing("this node is still checking that the other nodes use the same lease store")
+    }
     publish("Checking")
     for (let interval = minInterval;; interval = Math.min(maxInterval, 2 * interval)) {
       const found = yield* findObstacle(rivals)
@@ -163,8 +177,9 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
       }
       const obstacle = found ?? (yield* becomeActive)
       yield* passed.close
+      yield* client.cancelWaits
       publish(obstacle.state)
-      yield* condition.missing(obstacle.reason)
+      if (!isServing || obstacle.rivalAge !== undefined) yield* condition.missing(obstacle.reason)
       if (obstacle.rivalAge !== undefined) {
         node.warn(
           "other lease store",

@@ -11,21 +11,17 @@
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { toUtf8 } from "../../../internal/bytes.ts"
+import { makeWarn } from "../../../internal/warnings.ts"
 import { LocalNode } from "../../../node/LocalNode.ts"
 import { fail, LeaseStoreFailed } from "../../errors.ts"
-import { type Entry, type LeaseStore, maxValueSize } from "../../LeaseStore.ts"
+import type { Entry, LeaseStore } from "../../LeaseStore.ts"
 import * as Table from "./leaseTable.ts"
 import type { SessionLeases } from "./sessionLeases.ts"
 import { sessionPrefix } from "./sessionRecord.ts"
 import { SessionWatch } from "./sessionWatch.ts"
 import { randomId } from "./storeSession.ts"
-
-/**
- * Above this size in bytes, the table takes no new entries. The limit is 10,000 bytes below the maximum size of a
- * record, because the numbers in the existing entries can still get more digits.
- */
-const maxTableSize = maxValueSize - 10_000
+import { TableRecovery } from "./tableRecovery.ts"
+import { maxTableSize } from "./tableRoom.ts"
 
 /** Maximum number of sessions that a process ends at the same time. */
 const concurrency = 8
@@ -39,7 +35,9 @@ export const make = Effect.fnUntraced(
     onTable: (table: Table.LeaseTable) => Effect.Effect<unknown>
   ) {
     const node = yield* LocalNode
+    const warn = yield* makeWarn({ node: node.id })
     const watch = new SessionWatch()
+    const recovery = new TableRecovery()
     /** The table that this process has last read or written. */
     let known = { value: "", table: Table.emptyTable(yield* randomId) }
 
@@ -61,7 +59,6 @@ export const make = Effect.fnUntraced(
 
     /** Deletes the expired sessions. Returns the keys of those sessions in the table that are certainly gone. */
     const endSessions = Effect.fnUntraced(function*(entries: ReadonlyArray<Entry>, table: Table.LeaseTable) {
-      watch.observe(entries.filter(({ key }) => key.startsWith(sessionPrefix)), now())
       const expired = watch.expired(now())
       const keysOf = (sessions: typeof expired) => new Set(sessions.map(({ key }) => key))
       // Call `onTable` only if the table exists in the store. Until then, each process has its own random id for the
@@ -84,25 +81,46 @@ export const make = Effect.fnUntraced(
       return new Set(yield* Effect.filter(doubtful, hasEnded, { concurrency }))
     })
 
-    const planWithinLimit = (table: Table.LeaseTable) => {
-      const plan = leases.plan(table, true)
-      if (plan === undefined || Table.isSameTable(plan.table, table)) return plan
-      if (toUtf8(Table.encodeTable(plan.table)).length <= maxTableSize) return plan
+    /** Returns the stored table, with a new recovery if the store has lost the table that this process knew. */
+    const checkForLoss = Effect.fnUntraced(
+      function*(stored: Table.LeaseTable, exists: boolean, sessions: ReadonlyArray<Entry>) {
+        if (exists) recovery.observe(stored)
+        if (!recovery.isLost(exists ? stored : undefined)) return stored
+        const unaware = sessions.map(({ key }) => key)
+        return recovery.begin(stored, { id: yield* randomId, unaware, wait: watch.longestLife })
+      }
+    )
+
+    let hasWarned = false
+    const warnAboutLoss = (table: Table.LeaseTable): void => {
+      if (table.recovery !== undefined && !hasWarned) {
+        warn(
+          "lost lease table",
+          `the lease store has lost its records, so no lease is granted for at least ${table.recovery.wait} ms, `
+            + "until all earlier leases have expired. Do not drop, empty or restore the lease store while nodes run"
+        )
+      }
+      hasWarned = table.recovery !== undefined
+    }
+
+    const warnAboutRefusal = () =>
       node.warn(
         "lease table",
-        `leases are refused, because the lease table would exceed ${maxTableSize} bytes. ` +
+        `leases are refused, because the lease table of ${maxTableSize} bytes has no room for them. ` +
           `Use fewer or shorter lease names`,
         { kind: "LeasesRefused", severity: "Error" }
       )
-      return leases.plan(table, false)
-    }
 
     /** Writes all local changes at once. Returns the table, or `undefined` if another process has written first. */
     const update = Effect.gen(function*() {
       const entries = yield* store.list
       const entry = entries.find(({ key }) => key === Table.tableKey)
       const stored = yield* decode(entry)
-      const plan = planWithinLimit(Table.withoutSessions(stored, yield* endSessions(entries, stored)))
+      const sessions = entries.filter(({ key }) => key.startsWith(sessionPrefix))
+      watch.observe(sessions, now())
+      const checked = yield* checkForLoss(stored, entry !== undefined, sessions)
+      const current = Table.withoutSessions(checked, yield* endSessions(entries, checked))
+      const plan = leases.plan(recovery.advance(current, leases.session, watch.longestLife, now()))
       if (plan === undefined) {
         return yield* fail(
           new LeaseStoreFailed({ operation: "compareAndSet", cause: "the session was not renewed in time" })
@@ -113,11 +131,19 @@ export const make = Effect.fnUntraced(
         if (Option.isNone(yield* store.compareAndSet(Table.tableKey, entry?.version, value))) return undefined
         known = { value, table: plan.table }
       }
+      recovery.confirm(plan.table)
+      warnAboutLoss(plan.table)
+      if (plan.refused.size > 0) warnAboutRefusal()
       leases.confirm(plan)
       yield* onTable(plan.table)
       return plan.table
     })
 
-    return { update, nextExpiry: () => watch.nextExpiry(now()), starvingAt: () => watch.starvingAt }
+    return {
+      update,
+      storeId: () => recovery.storeId,
+      nextExpiry: () => watch.nextExpiry(now()),
+      starvingAt: () => watch.starvingAt
+    }
   }
 )
