@@ -1,5 +1,6 @@
 import * as Lease from "@effect-gossip/core/lease/Lease"
 import * as LeaseStore from "@effect-gossip/core/lease/LeaseStore"
+import { Readiness } from "@effect-gossip/core/node/Readiness"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import { OutageMode } from "@effect-gossip/testkit/SimulatedLeaseStore"
@@ -350,6 +351,78 @@ describe("leases in a store", () => {
       assert.isBelow(yield* timeToGet(sim, "n1"), 6000)
     }, { layer: ({ name }) => name === "n0" ? holder.layer : Lease.layer() })
   })
+
+  it("waits for the holders of a second lost table, if its write after the first loss arrives late", () => {
+    let delayed: Effect.Effect<unknown, Error> | undefined
+    let isCutOff = false
+    let mustDelay = false
+    const slow = withStore(({ compareAndSet, list }) => ({
+      list: Effect.suspend(() => isCutOff ? Effect.never : list),
+      compareAndSet: (key, version, value) => {
+        if (!mustDelay || key !== "leases") return compareAndSet(key, version, value)
+        delayed = compareAndSet(key, version, value)
+        mustDelay = false
+        isCutOff = true
+        return Effect.never
+      }
+    }))
+    simulate(function*(sim) {
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: 1000 }))
+      mustDelay = true
+      yield* sim.on("n1", loseRecords(""))
+      yield* sim.advance(500)
+      yield* sim.inject(Fault.storeOutage({ group: ["n1"], mode: "refuse", for: 10_000 }))
+      yield* hold(sim, "n0")
+      yield* sim.advance(11_000)
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: 10_000 }))
+      yield* sim.on("n1", Effect.andThen(loseRecords(""), delayed!))
+      isCutOff = false
+      assert.isAbove(yield* timeToGet(sim, "n1"), 3300)
+    }, { nodes: 2, layer: ({ name }) => name === "n1" ? slow.layer : Lease.layer() })
+  })
+
+  it("does not repeat a finished run on a node that was cut off during the whole recovery", () =>
+    simulate(function*(sim) {
+      let runs = 0
+      yield* sim.on("n0", Effect.forkScoped(Lease.cron("report", "* * * * *", Effect.sync(() => runs++))))
+      yield* sim.advance(59_000 - (yield* sim.on("n0", Clock.currentTimeMillis)) % 60_000)
+      yield* sim.inject(Fault.storeOutage({ group: ["n1"], mode: "refuse", for: 2000 }))
+      yield* sim.advance(1500)
+      yield* sim.on("n0", loseRecords(""))
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: 8000 }))
+      yield* sim.advance("20 seconds")
+      assert.strictEqual(runs, 1)
+    }, { nodes: 2 }))
+
+  const isReady = Readiness.use((readiness) => readiness.isReady)
+
+  it("continues a deploy whose new node has replaced the lost table, while an old node is cut off", () =>
+    simulate(function*(sim) {
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: 12_000 }))
+      yield* sim.on("n1", loseRecords(""))
+      yield* sim.inject(Fault.storeOutage({ group: ["n1"], mode: "refuse", for: 1000 }))
+      yield* sim.join("new")
+      yield* sim.advance("10 seconds")
+      for (const name of ["n0", "n1", "new"]) assert.isTrue(yield* sim.on(name, isReady), name)
+      assert.isBelow(yield* timeToGet(sim, "new"), 1000)
+    }, { nodes: 2 }))
+
+  it("keeps a serving node ready if its first lock comes right after the loss of the table", () =>
+    Simulation.runUnsafe(
+      { nodes: 2, layer: Layer.empty },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", Layer.build(Lease.layer()))
+        yield* sim.advance("3 seconds")
+        yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: 300 }))
+        yield* sim.on("n1", loseRecords(""))
+        const lock = yield* sim.on("n1", Effect.forkScoped(Effect.provide(token, Lease.layer())))
+        for (let step = 0; step < 60; step++) {
+          yield* sim.advance(100)
+          assert.isTrue(yield* sim.on("n1", isReady))
+        }
+        assert.strictEqual(lock.pollUnsafe()?._tag, "Success")
+      })
+    ))
 
   it("passes 40 contended locks of 14 ms between two nodes within 2 s", () =>
     simulate(function*(sim) {

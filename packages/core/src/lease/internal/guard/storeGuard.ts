@@ -144,7 +144,8 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
 
   const check = Effect.gen(function*() {
     yield* client.firstAnswer
-    // Read the id each time, because it changes if the store loses the table and a new process creates the next one.
+    const firstAnswerAt = monotonicMillis(clock)
+    // Read the id each time, because it can change after the store has lost the table.
     const self = {
       address,
       get source() {
@@ -179,7 +180,9 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
       yield* passed.close
       yield* client.cancelWaits
       publish(obstacle.state)
-      if (!isServing || obstacle.rivalAge !== undefined) yield* condition.missing(obstacle.reason)
+      // If this node has just replaced a lost table, the others look like rivals until one of them restores the id.
+      const hasLastingRival = obstacle.rivalAge !== undefined && monotonicMillis(clock) - firstAnswerAt >= duration
+      if (!isServing || hasLastingRival) yield* condition.missing(obstacle.reason)
       if (obstacle.rivalAge !== undefined) {
         node.warn(
           "other lease store",

@@ -131,7 +131,7 @@ export const make = Effect.fnUntraced(
         if (Option.isNone(yield* store.compareAndSet(Table.tableKey, entry?.version, value))) return undefined
         known = { value, table: plan.table }
       }
-      recovery.confirm(plan.table)
+      recovery.confirm(plan.table, now())
       warnAboutLoss(plan.table)
       if (plan.refused.size > 0) warnAboutRefusal()
       leases.confirm(plan)

@@ -2,8 +2,8 @@
  * Prevents a second holder after the store has lost the lease table, for example through `TRUNCATE`. It is not enough
  * to write a new table, because the holders of the lost table may still be working.
  *
- * A process notices a loss if the table is missing, has another id, or has a lower token than before. It then adds the
- * field `recovery` to the table. No process grants a lease until these three steps are over:
+ * A process notices a loss if the table is missing, has another id, has a lower token than before, or lacks a finished
+ * run. It then adds the field `recovery` to the table. No process grants a lease until these three steps are over:
  *
  * 1. The process writes back its highest token and its job records. It also lists all sessions as `unaware`, because a
  *    session can survive the loss of the table, and each renewal would then extend the leases of the lost table.
@@ -35,8 +35,22 @@ const writeBack = (table: LeaseTable, earlier: LeaseTable): LeaseTable => {
   return withoutExcessRecords({ ...table, token, forgottenUntil, runs: [...runs] })
 }
 
+/**
+ * Returns whether a table lacks a finished run that an earlier table had. This is the only sign of a loss for a process
+ * that was cut off during the whole recovery. A record that was dropped to make room does not count.
+ */
+const lacksFinishedRun = (table: LeaseTable, earlier: LeaseTable): boolean => {
+  if (table.runs === earlier.runs) return false
+  const runs = new Map(table.runs)
+  return earlier.runs.some(([name, run]) => {
+    const stored = runs.get(name)
+    const finishedUntil = stored?.time ?? table.forgottenUntil ?? 0
+    return run.time > finishedUntil && isNewer(run, stored)
+  })
+}
+
 export class TableRecovery {
-  /** The latest table in the store that has lacked nothing of what this process knew. */
+  /** The latest stored table that needed no repair by this process. A loss is detected by comparing with it. */
   #trusted: LeaseTable | undefined
   /** The recovery whose third step this process is timing. */
   #timed: { readonly id: string; readonly since: number } | undefined
@@ -50,7 +64,9 @@ export class TableRecovery {
   isLost(stored: LeaseTable | undefined): boolean {
     const trusted = this.#trusted
     if (trusted === undefined) return false
-    return stored === undefined || stored.id !== trusted.id || stored.token < trusted.token
+    if (stored === undefined || stored.id !== trusted.id || stored.token < trusted.token) return true
+    // During a recovery, `advance` writes the job records back anyway.
+    return stored.recovery === undefined && lacksFinishedRun(stored, trusted)
   }
 
   /** Records a table that this process has read, unless the process may have to write something back first. */
@@ -60,13 +76,23 @@ export class TableRecovery {
   }
 
   /** Records that the store contains a table that is based on the result of `advance`. */
-  confirm(table: LeaseTable): void {
+  confirm(table: LeaseTable, now: number): void {
     this.#trusted = table
+    // Start the third step only now, because a delayed write can reach the store after a second loss.
+    const { recovery } = table
+    if (recovery?.unaware.length === 0 && this.#timed?.id !== recovery.id) this.#timed = { id: recovery.id, since: now }
   }
 
-  /** Returns the table with a new recovery, which replaces a running one. */
+  /**
+   * Returns the table with a new recovery, which replaces a running one.
+   *
+   * If a new process has created the table, the first process that notices the loss restores the former id. Otherwise
+   * a process that is cut off from the store would seem to use another store, and `storeGuard.ts` would stop the
+   * others. During a recovery the id stays as it is, so that all processes agree on one id.
+   */
   begin(table: LeaseTable, recovery: Recovery): LeaseTable {
-    return { ...table, recovery: { ...recovery, wait: Math.max(recovery.wait, table.recovery?.wait ?? 0) } }
+    const id = table.recovery === undefined ? this.storeId ?? table.id : table.id
+    return { ...table, id, recovery: { ...recovery, wait: Math.max(recovery.wait, table.recovery?.wait ?? 0) } }
   }
 
   /**
@@ -81,10 +107,8 @@ export class TableRecovery {
     const { recovery: _, ...table } = writeBack(stored, this.#trusted ?? stored)
     const wait = Math.max(stored.recovery.wait, longestLife)
     const unaware = stored.recovery.unaware.filter((key) => key !== session)
-    if (unaware.length === 0) {
-      if (this.#timed?.id !== id) this.#timed = { id, since: now }
-      else if (now - this.#timed.since >= wait) return table
-    }
+    const isOver = unaware.length === 0 && this.#timed?.id === id && now - this.#timed.since >= wait
+    if (isOver) return table
     return { ...table, recovery: { ...stored.recovery, wait, unaware } }
   }
 }
