@@ -31,14 +31,11 @@ import type { GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { decode, defaultsOf, duration, number, toConfig, withDefault } from "../internal/optionSchema.ts"
 import { watchPart } from "../internal/parts.ts"
-import { suspicionTimeout } from "./internal/detection/suspicion.ts"
 import type { DetectorMachine } from "./internal/detectorMachine.ts"
-import { silenceAt } from "./internal/heartbeat/arrivalWindow.ts"
 import { type AccrualDetector, makeProtocol } from "./internal/heartbeat/detector.ts"
-import { gossipSettings, maxInterval, roundsForAll, spreadRounds } from "./internal/heartbeat/settings.ts"
+import { detectionTime } from "./internal/heartbeat/settings.ts"
 import { deadRetention, maxMembers, reconnectInterval } from "./internal/options.ts"
 import { ProtocolHandle } from "./internal/protocolHandle.ts"
-import { spreadTime } from "./internal/spreading/updateGossip.ts"
 import { MembershipProtocol } from "./Membership.ts"
 
 // -----------------------------------------------------------------------------
@@ -103,9 +100,6 @@ export interface Bounds {
   readonly healing: Duration.Duration
 }
 
-/** Maximum size of the messages in a datagram of the usual size, in bytes. */
-const usualDatagramSize = 1390
-
 /**
  * Calculates the {@link Bounds} for a cluster with datagrams of 1400 bytes. Fails with `InvalidOption`.
  *
@@ -114,14 +108,10 @@ const usualDatagramSize = 1390
  */
 export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Bounds, GossipError<InvalidOption>> =>
   Effect.map(decode(Options, options), (settings) => {
-    const { gossipInterval, phiThreshold, reconnectInterval } = settings
-    const gossip = gossipSettings(settings)
-    const silence = silenceAt(phiThreshold) * maxInterval(settings) + spreadRounds(nodes) * gossipInterval
-    const detection = roundsForAll(nodes, usualDatagramSize) * silence + gossipInterval +
-      suspicionTimeout(gossip.suspicionMultiplier, nodes, gossipInterval) + spreadTime(gossip, nodes)
+    const detection = detectionTime(settings, nodes)
     return {
       detection: Duration.millis(Math.ceil(detection)),
-      healing: Duration.millis(Math.ceil(detection + 4 * reconnectInterval))
+      healing: Duration.millis(Math.ceil(detection + 4 * settings.reconnectInterval))
     }
   })
 

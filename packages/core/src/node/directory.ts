@@ -93,6 +93,11 @@ export interface DirectoryProtocol<In extends AnyMessage, M extends KernelMachin
   extends Omit<KernelProtocol<In, M>, "make">
 {
   readonly make: (context: DirectoryContext<In>, saved: SavedState<M> | undefined) => M
+  /**
+   * Returns the longest time from the failure of a member until this node suspects it, in milliseconds, for a cluster
+   * of this size.
+   */
+  readonly maxDetectionTime?: (nodes: number) => number
   readonly fastCodec?: FastCodec<In>
   /** The tags of messages for which a second copy has no effect. The node drops such copies without decoding them. */
   readonly idempotent?: ReadonlyArray<In["_tag"]>

@@ -63,17 +63,22 @@ describe("a leaving node", () => {
       })
     ))
 
-  for (const [fault, errors] of [["partition", 1], ["crash", 0]] as const) {
-    it(`logs ${errors} errors, and does not wait, if its only peer is dead after a ${fault}`, () =>
+  const deaths = [
+    { fault: "partition", age: 27, wait: 20, errors: 1 },
+    { fault: "partition", age: 70, wait: 0, errors: 1 },
+    { fault: "crash", age: 27, wait: 0, errors: 0 }
+  ]
+  for (const { age, errors, fault, wait } of deaths) {
+    it(`logs ${errors} errors, and waits ${wait} s, if its only peer is dead ${age} s after a ${fault}`, () =>
       run(
         { nodes: 2, layer },
         Effect.fnUntraced(function*(sim, lines) {
           yield* sim.on("n0", fill(3))
           yield* sim.advance("3 seconds")
           yield* fault === "crash" ? sim.crash("n1") : Effect.asVoid(sim.partition(["n1"]))
-          yield* sim.advance("27 seconds")
+          yield* sim.advance(age * 1000)
           yield* sim.stop("n0")
-          assert.isBelow(sim.now(), 31_000)
+          assert.strictEqual(Math.floor(sim.now() / 1000), 3 + age + wait)
           assert.lengthOf(errorsOf(lines), errors)
         })
       ))

@@ -310,12 +310,15 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const attach = makeAttach(actor, mailbox, now, () => ended)
   const self = { id: options.id, address: transport.address }
+  let maxDetectionTime: Kernel["maxDetectionTime"] | undefined
   return Kernel.of({
     ...self,
     members: link.members,
     attach: (protocol, options) => attach(protocol, options),
     ...MemberConnections.make(self, link.members, connections),
     announce: announcements.announce,
+    timeSinceContact: (id) => now() - link.lastContact(id),
+    maxDetectionTime: (nodes) => maxDetectionTime?.(nodes) ?? 0,
     queryNodeInfo: (address) => queryNodeInfo(connections, address),
     status,
     warn,
@@ -325,7 +328,11 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     drop: (reason) => counters.drop(reason),
     failure: Deferred.await(failed),
     directory: {
-      attach: (protocol, options) => attach(protocol, options, true),
+      attach: (protocol, options) =>
+        Effect.suspend(() => {
+          maxDetectionTime = protocol.maxDetectionTime
+          return attach(protocol, options, true)
+        }),
       update: (change) => {
         actor.updateMember(change)
         if (change.status === "Dead") connections.disconnect(change)

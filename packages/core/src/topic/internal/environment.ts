@@ -27,6 +27,8 @@ export interface Options extends Limits {
    * current step began is not enough, because a subscriber can have started after that time.
    */
   readonly now: () => number
+  /** Returns the longest time until this node suspects a failed member, in milliseconds, for a cluster of this size. */
+  readonly maxDetectionTime: (nodes: number) => number
   /** How long a node waits for gossip to bring a missing batch before it asks the publisher, in milliseconds. */
   readonly nackDelay: number
   /**

@@ -50,12 +50,6 @@ const Message = Schema.Union([...Broadcast.Message.members, ...Topic.Message.mem
 
 type Message = typeof Message.Type
 
-/**
- * After an outage, a node needs up to this many milliseconds to fetch the missing data. Further messages can reach the
- * end of their retention in that time, so the gap for an outage also covers them.
- */
-const maxCatchUpTime = 5000
-
 const none: ReadonlyArray<never> = []
 
 /** The state that survives a restart after a defect. */
@@ -106,7 +100,7 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
       saved?.publisher ?? { logs: new Logs(options), topics: new Map() }
     )
     this.#receiver = new Receiver(this.#environment, saved?.receiver ?? makeReceiverState(this.broadcast.now))
-    this.#outages = saved?.outages ?? new Outages(options.retention)
+    this.#outages = saved?.outages ?? new Outages(options)
     this.#saved = saved
   }
 
@@ -356,11 +350,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     const check = () => {
       const { now } = this.broadcast
       this.#isCheckingOutages = true
-      // Peers still store the messages that are younger than the retention, so only older ones can be lost. A
-      // subscriber that started later than the time passed to `#reportGap` needs none of those, and gets no gap.
-      if (this.#outages.check(now, this.#lastContact(), context.members.size > 0)) {
-        this.#reportGap(now - options.retention + maxCatchUpTime, "Outage")
-      }
+      const lostUpTo = this.#outages.check(now, this.#lastContact(), context.members.size > 0)
+      if (lostUpTo !== undefined) this.#reportGap(lostUpTo, "Outage")
       this.#isCheckingOutages = false
       context.setTimer(checkInterval, check)
     }

@@ -14,13 +14,19 @@
  *   side of a partition. The loss of a single member is no split, because the crash of one node must not cause a gap at
  *   all others.
  *
+ * The node does not know exactly when a member became unreachable. It was between the last message from the member and
+ * the suspicion. So any two members form a split if these periods overlap. For example, A was last heard at 10 s and
+ * suspected at 14 s. If B was last heard at 12 s, one partition may hide both. If B was heard at 15 s, it cannot.
+ *
  * The subscribers get a gap at two moments. The first is when the outage has lasted for the retention, because the
  * outage may never end. The second is when the outage ends, because a subscriber typically reacts to a gap by reading
  * the current state again, and only now can it do so.
  *
  * A node cannot tell a partition from a crash of the members behind it. So such a crash can cause a needless gap.
  */
+import { RecentMap } from "../../internal/recentMap.ts"
 import type { MemberChange } from "../../node/Protocol.ts"
+import type { Options } from "./environment.ts"
 
 /** Time between two calls of `check`, in milliseconds. */
 export const checkInterval = 1000
@@ -32,35 +38,33 @@ export const checkInterval = 1000
 const minOutage = 5000
 
 /**
- * An outage is assumed to have begun at most this many milliseconds before a member was suspected. The last contact
- * with the member can be much older, because in a large cluster two healthy members rarely talk to each other.
+ * After an outage, a node needs up to this many milliseconds to fetch the missing data. Messages can reach the end of
+ * their retention in that time, so it counts as a part of the outage.
  */
-const maxDetectionTime = 30_000
+const maxCatchUpTime = 5000
 
-/** Maximum number of splits that the node remembers. */
-const maxSplits = 8
+/** Maximum number of unreachable members that the node remembers. */
+const maxLosses = 256
 
-/** Members that have become unreachable at the same time. With two or more members, it is a split. */
-interface LostGroup {
-  /** The time at which the first of them was suspected or declared dead. */
+/** A member that is suspected or dead. It has become unreachable between `earliest` and `noticedAt`. */
+interface Loss {
+  readonly earliest: number
   readonly noticedAt: number
-  readonly members: Set<string>
   /**
-   * The time from which the length of the split counts. At first, this is the last contact with any of the members.
-   * When one of them returns and causes a gap, the count starts again.
+   * - `Lost` becomes `Split` when this member and another one have been unreachable together for too long.
+   * - `Split` becomes `Replaced` when a new member appears, which may have taken the place of this one.
    */
-  since: number
-  /** Whether the subscribers have got a gap because the split has become long. */
-  isReported: boolean
-  /** Whether the subscribers have got a gap because one of the members has returned, or was replaced. */
-  hasBegunToEnd: boolean
+  state: "Lost" | "Split" | "Replaced"
 }
+
+const areSimultaneous = (a: Loss, b: Loss): boolean => a.earliest <= b.noticedAt && b.earliest <= a.noticedAt
 
 /**
  * All times are in milliseconds, on the clock of `Rumor.localPublishTime`. That clock also counts the time of a
  * suspension.
  */
 export class Outages {
+  readonly #options: Pick<Options, "retention" | "maxDetectionTime">
   readonly #maxOutage: number
   /** Whether each member is reachable, which means that it is neither suspected nor dead. */
   readonly #isReachable = new Map<string, boolean>()
@@ -79,13 +83,21 @@ export class Outages {
   #lastContact = -Infinity
   #previousContact = -Infinity
   #hasReportedSilence = false
-  /** The splits that have not ended, and the latest group, which can still become a split. */
-  #groups: Array<LostGroup> = []
-  /** Whether a member has appeared after a long split, since the last check. */
-  #hasLongSplitEnded = false
+  /** The unreachable members, by name. */
+  readonly #losses = new RecentMap<string, Loss>(maxLosses)
+  #lastLossAt = -Infinity
+  #lastCheckAt = Infinity
+  /** The last period in which this process did not run. */
+  #lastPause = { from: -Infinity, to: -Infinity }
+  #lastGapAt = -Infinity
+  /** The last time at which the end of a split has caused a gap. */
+  #lastSplitEndAt = -Infinity
+  /** Whether a split has become long, or a long split has ended, since the last check. */
+  #isSplitGapDue = false
 
-  constructor(retention: number) {
-    this.#maxOutage = Math.max(minOutage, retention)
+  constructor(options: Pick<Options, "retention" | "maxDetectionTime">) {
+    this.#options = options
+    this.#maxOutage = Math.max(minOutage, options.retention - maxCatchUpTime)
   }
 
   /** @param lastContact the time of the last message from this member */
@@ -101,86 +113,90 @@ export class Outages {
 
     if (status === "Forgotten") return
     if (status === "Left" || isReachable) this.#onReturn(id, now)
-    else if (wasReachable === true) this.#onLoss(id, now, Math.max(lastContact, now - maxDetectionTime))
+    else if (wasReachable === true) this.#onLoss(id, now, lastContact)
     if (isReachable && wasReachable === undefined) this.#onNewMember(now)
   }
 
   #onLoss(id: string, now: number, lastContact: number): void {
-    const latest = this.#groups.at(-1)
-    // Add the member to the latest group, unless a message from the member has arrived after that group was lost. Such
-    // a message shows that the member is not behind the same partition.
-    if (latest !== undefined && lastContact < latest.noticedAt) {
-      latest.members.add(id)
-      latest.since = Math.max(latest.since, lastContact)
-      return
-    }
-    const splits = this.#groups.filter(({ members }) => members.size >= 2).slice(-maxSplits)
-    this.#groups = [...splits, {
-      noticedAt: now,
-      members: new Set([id]),
-      since: lastContact,
-      isReported: false,
-      hasBegunToEnd: false
-    }]
+    // The last contact can be much older than the failure, because in a large cluster two healthy members rarely talk
+    // to each other. So the time of a detection is a second limit.
+    const nodes = this.#isReachable.size + 1
+    let earliest = Math.max(lastContact, now - this.#options.maxDetectionTime(nodes))
+    // Both limits fail after a pause: the process has detected nothing meanwhile, and then reads old datagrams.
+    if (earliest < this.#lastPause.to + checkInterval) earliest = Math.min(earliest, this.#lastPause.from)
+    this.#losses.set(id, { earliest, noticedAt: now, state: "Lost" })
+    this.#lastLossAt = now
   }
 
   /** Handles a member that answers again, or whose leave this node has learned of. */
   #onReturn(id: string, now: number): void {
-    for (const group of this.#groups) if (group.members.has(id)) this.#endFor(group, id, now)
+    const loss = this.#losses.get(id)
+    if (loss === undefined) return
+    this.#findLongSplits(now)
+    this.#losses.delete(id)
+    // The members of a split return one after the other, and share one gap.
+    if (loss.state !== "Lost" && now - this.#lastSplitEndAt > maxCatchUpTime) this.#endSplit(now)
   }
 
   /**
-   * Removes one lost member from a group when a new member appears. A deploy on the other side of the partition may
-   * have replaced the lost members, so that they never return under their own names.
+   * Treats a new member as the end of a long split. A deploy on the other side of the partition may have replaced the
+   * lost members, so that they never return under their own names.
    *
-   * The function leaves a split alone that has not become long yet, because the new member may just as well have
-   * started on this side.
+   * Each lost member is replaced only once. Otherwise, two crashes would cause gaps in all later deploys.
    */
   #onNewMember(now: number): void {
-    for (const group of this.#groups) {
-      const [id] = group.members
-      const mayEnd = group.members.size === 1 || group.hasBegunToEnd || this.#isLongSplit(group, now)
-      if (id !== undefined && mayEnd) this.#endFor(group, id, now)
-    }
+    const loss = [...this.#losses.values()].find(({ state }) => state === "Split")
+    if (loss === undefined) return
+    loss.state = "Replaced"
+    if (now - this.#lastSplitEndAt > this.#maxOutage) this.#endSplit(now)
   }
 
-  #isLongSplit({ members, since }: LostGroup, now: number): boolean {
-    return members.size >= 2 && now - since > this.#maxOutage
+  #endSplit(now: number): void {
+    this.#lastSplitEndAt = now
+    this.#isSplitGapDue = true
   }
 
-  /** Removes a member from its group. If the group was a long split, the subscribers get a gap at the next check. */
-  #endFor(group: LostGroup, id: string, now: number): void {
-    if (this.#isLongSplit(group, now)) {
-      this.#hasLongSplitEnded = true
-      group.hasBegunToEnd = true
-      group.since = now
+  #findLongSplits(now: number): void {
+    const longLosses = [...this.#losses.values()].filter(({ earliest }) => now - earliest > this.#maxOutage)
+    for (const loss of longLosses) {
+      if (loss.state !== "Lost" || !longLosses.some((other) => other !== loss && areSimultaneous(loss, other))) continue
+      loss.state = "Split"
+      const isReported = this.#hasReportedSilence || this.#lastGapAt > loss.noticedAt
+      if (!isReported) this.#isSplitGapDue = true
     }
-    group.members.delete(id)
   }
 
   /**
-   * Returns whether the subscribers must get a gap now. Call this function regularly.
+   * Call this function regularly. If a gap is due, it returns a time, and the subscribers that have started by that
+   * time must get the gap.
    *
    * @param lastContact the time of the last message from any member
    * @param hasMembers whether the node has any member that is not dead
    */
-  check(now: number, lastContact: number, hasMembers: boolean): boolean {
+  check(now: number, lastContact: number, hasMembers: boolean): number | undefined {
+    if (now - this.#lastCheckAt > 2 * checkInterval) this.#lastPause = { from: this.#lastCheckAt, to: now }
+    this.#lastCheckAt = now
     if (!this.#expectedContact) this.#endSilence(now)
     this.#expectedContact = hasMembers || this.#wasLastDepartureDeath
-    const hasLongSilence = this.#checkSilence(now, lastContact)
-    let hasLongSplit = this.#hasLongSplitEnded
-    this.#hasLongSplitEnded = false
-    for (const group of this.#groups) {
-      if (group.isReported || !this.#isLongSplit(group, now)) continue
-      group.isReported = true
-      // a node that has lost all its members has already reported the same outage as a silence
-      hasLongSplit ||= !this.#hasReportedSilence
-    }
-    return hasLongSilence || hasLongSplit
+    const isSilenceGapDue = this.checkSilence(now, lastContact)
+    const isSplitGapDue = this.checkSplits(now)
+    if (!isSilenceGapDue && !isSplitGapDue) return undefined
+    this.#lastGapAt = now
+    // A young subscriber needs no gap yet, because peers still store all its messages. But the outage may never end,
+    // so this gap must reach each subscriber that has started before the outage.
+    return Math.max(now - this.#options.retention + maxCatchUpTime, this.#lastLossAt)
+  }
+
+  /** The part of `check` that returns whether the subscribers must get a gap because of a split. */
+  checkSplits(now: number): boolean {
+    this.#findLongSplits(now)
+    const isDue = this.#isSplitGapDue
+    this.#isSplitGapDue = false
+    return isDue
   }
 
   /**
-   * Returns whether the subscribers must get a gap because of a silence.
+   * The part of `check` that returns whether the subscribers must get a gap because of a silence.
    *
    * A silence counts from the contact before the last one, because one contact does not prove that the node has caught
    * up. For example, a paused process first reads the old datagrams in its socket, even if the network has failed
@@ -189,7 +205,7 @@ export class Outages {
    * Once a silence is long, a single contact does end it. The node then need not catch up, because the gap covers all
    * that it has missed.
    */
-  #checkSilence(now: number, lastContact: number): boolean {
+  checkSilence(now: number, lastContact: number): boolean {
     const isLong = now - this.#previousContact > this.#maxOutage
     const hasNewContact = lastContact > this.#lastContact
     if (isLong && hasNewContact) {
@@ -202,7 +218,8 @@ export class Outages {
     }
     if (!isLong || this.#hasReportedSilence) return false
     this.#hasReportedSilence = true
-    return true
+    // the node may already have reported the same outage as a split
+    return this.#lastGapAt <= this.#lastContact
   }
 
   #endSilence(now: number): void {

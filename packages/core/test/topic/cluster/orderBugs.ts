@@ -1,4 +1,6 @@
-/** Bugs that are planted in the order of topics, to test that the search finds them. */
+/** Bugs that are planted in topics, to test that the search finds them. */
+import { RumorHandoff } from "../../../src/broadcast/internal/handoff.ts"
+import { Outages } from "../../../src/topic/internal/outages.ts"
 import { Publisher } from "../../../src/topic/internal/publisher.ts"
 import { Receiver } from "../../../src/topic/internal/receiver.ts"
 import { type Consumer, Sequence } from "../../../src/topic/internal/sequence.ts"
@@ -31,7 +33,10 @@ export const bugs = {
       sound.call(this, hole)
       this.next = Math.max(this.next, hole.number + 1)
     }),
-  "a restart keeps the session": ignoredSession
+  "a restart keeps the session": ignoredSession,
+  "a split causes no gap": Plant.method(Outages.prototype, "checkSplits", () => () => false),
+  "a silence causes no gap": Plant.method(Outages.prototype, "checkSilence", () => () => false),
+  "a stop hands off nothing": Plant.getter(RumorHandoff.prototype, "isEmpty", () => true)
 }
 
 /** Returns the first failure that the search finds with a bug, within 50 seeds. */

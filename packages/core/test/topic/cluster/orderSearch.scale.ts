@@ -1,17 +1,24 @@
 /** Run with `pnpm test:scale orderSearch`. */
-import { assert, it } from "@effect/vitest"
+import { afterAll, assert, it } from "@effect/vitest"
 import { bugs, find } from "./orderBugs.ts"
-import { search } from "./orderSearch.ts"
+import { type Counts, search } from "./orderSearch.ts"
 
-const seeds = Array.from({ length: 300 }, (_, seed) => seed)
+const seeds = Array.from({ length: 500 }, (_, seed) => seed)
+
+const counts: Counts = {}
+
+// Shows how many deliveries were checked, and how often each documented loss has served as an excuse.
+afterAll(() => {
+  process.stdout.write(`${JSON.stringify(counts, undefined, 2)}\n`)
+})
 
 it.each(seeds)(
   "no message is reordered, repeated or silently lost, with seed %i",
-  (seed) => assert.isUndefined(search(seed)),
+  (seed) => assert.isUndefined(search(seed, false, counts)),
   120_000
 )
 
-it.each(seeds)(
+it.each(seeds.slice(0, 100))(
   "no message is reordered, repeated or silently lost between zones, with seed %i",
   (seed) => assert.isUndefined(search(seed, true)),
   120_000

@@ -1,36 +1,22 @@
-/** A search for reordered, repeated and silently lost messages, under random faults and deploys, with and without zones. */
+/**
+ * A search for reordered, repeated and silently lost messages. It checks each accepted message at each subscriber, also
+ * if the publisher has ended. The seed chooses the failure detector, the strategy, and one of two kinds of runs:
+ *
+ * - **Mixed faults**: a few busy nodes suffer all kinds of faults and deploys, with or without zones.
+ * - **An outage**: 3 to 12 nodes suffer one partition or pause, during which nodes crash, restart and are replaced.
+ */
+import { ClusterBus, Heartbeat, Swim } from "@effect-gossip/core"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
-import { Arbitrary, Effect, Layer, Random, Schema, Stream } from "effect"
+import { Arbitrary, Effect, Layer, Random } from "effect"
 import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepair.ts"
-import * as Topic from "../../../src/topic/Topic.ts"
 import { strategies, variants } from "../../broadcast/strategies.ts"
 import { withoutCorruption } from "../../support/withoutCorruption.ts"
-
-class News extends Topic.Service<News>()("News", {
-  payload: Schema.Struct({ process: Schema.Int, index: Schema.Int, padding: Schema.String })
-}) {}
-
-type Entry = typeof News.payloadSchema.Type | "gap"
-
-const channels = ["", "room"]
-
-interface Process {
-  readonly node: string
-  isRunning: boolean
-  /** The times of the published messages of each channel. */
-  readonly published: ReadonlyArray<Array<number>>
-}
-
-interface Subscriber {
-  readonly process: Process
-  readonly channel: number
-  readonly since: number
-  readonly log: Array<Entry>
-}
+import { findExcuse, leaveTimeout, type Loss } from "./orderExcuses.ts"
+import { History, pause, type Process, type Subscriber, type Traffic } from "./orderHistory.ts"
 
 /** Faults that end within the retention, and stop no process. They must lose nothing. */
 const brief: Fault.Bounds = {
@@ -54,8 +40,7 @@ const harsh: Fault.Bounds = {
   driftRates: [0.9, 1.1]
 }
 
-/** With zones, the cluster needs more nodes, so that an entry has someone to pass a rumor to. */
-const nodesOf = (hasZones: boolean) => Array.from({ length: hasZones ? 6 : 4 }, (_, index) => `n${index}`)
+const namesOf = (length: number) => Array.from({ length }, (_, index) => `n${index}`)
 
 /** The zone of each process, in the order of the starts. A space means no zone. So a deploy can add or change a zone. */
 const layouts = ["abc", "ab", "aabbb", "ab b ab", "      abcabcabcabc"]
@@ -74,129 +59,204 @@ const slackOf = (faults: Fault.Schedule): number =>
     ? 5000
     : 0
 
-const pause = (most: number) => Effect.flatMap(Random.nextIntBetween(0, most), Effect.sleep)
-
-class History {
-  readonly processes: Array<Process> = []
-  readonly subscribers: Array<Subscriber> = []
-  now = () => 0
-  isOver = false
-  /** The number of floods that may still begin. A flood starts batches, connections and acknowledgements. */
-  floods: number
-
-  constructor(floods: number) {
-    this.floods = floods
-  }
-
-  /** Each process follows one channel from its start, and the other one from a later moment. */
-  layer(node: string) {
-    return Layer.effectDiscard(Effect.gen({ self: this }, function*() {
-      const process: Process = { node, isRunning: true, published: channels.map(() => []) }
-      for (const other of this.processes) other.isRunning &&= other.node !== node
-      const id = this.processes.push(process) - 1
-      yield* this.#subscribe(process, 0)
-      yield* Effect.forkScoped(Effect.andThen(pause(15_000), this.#subscribe(process, 1)))
-      // a publisher that falls silent can lose its last message
-      const end = this.now() + (yield* Random.nextIntBetween(3000, 25_000))
-      const burst = Effect.andThen(this.#burst(process, id), pause(2000))
-      yield* Effect.forkScoped(Effect.repeat(burst, { until: () => this.isOver || this.now() > end }))
-    })).pipe(Layer.provide(News.layer))
-  }
-
-  #subscribe(process: Process, channel: number) {
-    return Effect.gen({ self: this }, function*() {
-      const log: Array<Entry> = []
-      const record = (entry: Entry) => Effect.sync(() => log.push(entry))
-      const messages = yield* (yield* News).channel(channels[channel]!).subscribe({ onGap: () => record("gap") })
-      this.subscribers.push({ process, channel, since: this.now(), log })
-      yield* Effect.forkScoped(Stream.runForEach(messages, ({ payload }) => record(payload)))
-    })
-  }
-
-  #burst({ published }: Process, process: number) {
-    return Effect.gen({ self: this }, function*() {
-      const isFlood = this.floods > 0 && (yield* Random.next) < 0.1
-      if (isFlood) this.floods--
-      for (let left = isFlood ? 60 : yield* Random.nextIntBetween(1, 3); left > 0; left--) {
-        const channel = (yield* Random.nextBoolean) ? 0 : 1
-        const padding = "x".repeat(isFlood ? 10_000 : (yield* Random.next) < 0.05 ? 3000 : 0)
-        const index = published[channel]!.push(this.now()) - 1
-        yield* (yield* News).channel(channels[channel]!).publish({ process, index, padding })
-      }
-    })
-  }
-}
-
-/**
- * Checks what one subscriber has got from one publisher.
- *
- * @param isConnected whether both processes run at the end, and see each other
- */
-const check = (subscriber: Subscriber, id: number, publisher: Process, isConnected: boolean, slack: number): void => {
-  const times = publisher.published[subscriber.channel]!
-  const pair = `${subscriber.process.node}, channel ${subscriber.channel}, from process ${id} at ${publisher.node}`
-  let last: number | undefined
-  let hasGap = false
-  const checkSkipped = (next: number) => {
-    const isSkipped = last === undefined ? times[next - 1]! > subscriber.since + slack : next > last + 1
-    assert(!isSkipped || hasGap, `silent loss before message ${next}: ${pair}`)
-  }
-  for (const entry of subscriber.log) {
-    if (entry === "gap") hasGap = true
-    else if (entry.process === id) {
-      assert(entry.index > (last ?? -1), `message ${entry.index} is reordered or repeated: ${pair}`)
-      checkSkipped(entry.index)
-      last = entry.index
-      hasGap = false
-    }
-  }
-  if (isConnected) checkSkipped(times.length)
-}
-
 const allStrategies = Object.values({ ...strategies, ...variants }).map(({ strategy }) => strategy)
 
 /** Only the default strategy knows zones. */
 const zonedStrategies = [{}, { fanOut: 1 }, {}, { fanOut: 0 }].map((options) => DirectMailWithRepair.layer(options))
 
-/** Runs one seed, which also chooses the strategy. Returns the description of a failure, or `undefined`. */
-export const search = (seed: number, hasZones = false): string | undefined => {
-  const nodes = nodesOf(hasZones)
+const detectors = [Swim, Heartbeat, ClusterBus]
+
+interface Scenario {
+  readonly nodes: ReadonlyArray<string>
+  readonly retention: number
+  readonly traffic: Traffic
+  readonly faults?: Fault.Bounds
+  readonly detector: typeof detectors[number]
+  readonly seeds?: ReadonlyArray<string>
+  readonly run: (sim: Simulation.Simulation, history: History) => Effect.Effect<unknown, Simulation.SimulationError>
+}
+
+const pick = <A>(choices: ReadonlyArray<A>) => Effect.map(Random.shuffle(choices), (shuffled) => shuffled[0]!)
+
+const mixedFaults = Effect.fnUntraced(function*(seed: number, hasZones: boolean): Effect.fn.Return<Scenario> {
+  const isBrief = seed % 3 === 2
+  return {
+    // With zones, the cluster needs more nodes, so that an entry has someone to pass a rumor to.
+    nodes: namesOf(hasZones ? 6 : 4),
+    retention: isBrief ? 60_000 : 5000,
+    traffic: { floods: seed % 5 === 1 ? 2 : 0, duration: 25_000, pause: 2000 },
+    faults: isBrief ? brief : harsh,
+    detector: yield* pick([Swim, ...detectors]),
+    run: (sim) => sim.advance("25 seconds")
+  }
+})
+
+/** Ends the process of a node in a random way. The node may then restart, or be replaced by one with a new name. */
+const endProcess = Effect.fnUntraced(function*(sim: Simulation.Simulation, name: string) {
+  const end = yield* pick([sim.stop, sim.stop, sim.crash, sim.kill])
+  yield* end(name)
+  yield* pause(10_000)
+  yield* Effect.flatten(pick([Effect.void, sim.start(name), sim.join(`${name}-new`)]))
+})
+
+const outage = Effect.gen(function*() {
+  const size = yield* Random.nextIntBetween(3, 12)
+  const nodes = namesOf(size)
+  const detector = yield* pick(detectors)
+  // A short retention makes a run cheap. But with Heartbeat, a split must last 40 s until members are suspected.
+  const retention = detector === Heartbeat ? 45_000 : 25_000
+  // An outage that ends just after the retention is the hardest to notice, so a third of the runs have one.
+  const length = yield* Effect.flatten(pick([
+    Random.nextIntBetween(1000, 25_000),
+    Random.nextIntBetween(retention, retention + 4000),
+    Random.nextIntBetween(retention / 2, retention * 2.5)
+  ]))
+  const shuffled = yield* Random.shuffle(nodes)
+  const cutOff = shuffled.slice(0, yield* pick([1, 2, 2, yield* Random.nextIntBetween(1, size - 1)]))
+  const isPause = cutOff.length === 1 && (yield* Random.next) < 0.3
+  const fault = isPause ? Fault.pause(cutOff[0]!, { for: length }) : Fault.partition(cutOff, { for: length })
+  // One publisher on each side ends during the outage, and sometimes further ones. A bystander crashes just before.
+  const publishers = isPause ? [shuffled.at(-1)!] : [shuffled[0]!, shuffled.at(-1)!]
+  const others = shuffled.slice(1, -1)
+  const bystander = size > 3 && (yield* Random.nextBoolean) ? others.pop() : undefined
+  publishers.push(...others.slice(0, Math.min(others.length - 1, yield* pick([0, 0, 0, 1, 3]))))
+
+  const run: Scenario["run"] = Effect.fnUntraced(function*(sim, history) {
+    yield* sim.advance("6 seconds")
+    if (bystander !== undefined) {
+      yield* sim.inject(Fault.crash(bystander, { for: yield* Random.nextIntBetween(5000, 25_000) }))
+      yield* pause(6000)
+    }
+    yield* sim.inject(fault)
+    const publishAndEnd = Effect.fnUntraced(function*(name: string) {
+      yield* sim.on(name, history.publish(name))
+      yield* pause(yield* pick([1000, length]))
+      if (yield* Random.nextBoolean) yield* sim.on(name, history.publish(name))
+      yield* endProcess(sim, name)
+    })
+    yield* Effect.all([sim.advance(length), ...publishers.map(publishAndEnd)], { concurrency: "unbounded" })
+  })
+  const traffic = { floods: 0, duration: 20_000, pause: 40_000 }
+  return { nodes, retention, traffic, detector, seeds: nodes, run }
+})
+
+/** Counts pairs of a message and a subscriber: all that were `checked`, and those with a `gap` or with each excuse. */
+export type Counts = Record<string, number>
+
+/** Checks the order of what one subscriber has got from one publisher. Returns the losses that have no gap. */
+const findSilentLosses = (subscriber: Subscriber, publisher: Process, count: (key: string) => void): Array<Loss> => {
+  const times = publisher.published[subscriber.channel]!
+  const losses: Array<Loss> = []
+  let next = 0
+  let gapAt = -Infinity
+  const skipTo = (end: number) => {
+    for (let index = next; index < end; index++) {
+      const publishedAt = times[index]!
+      if (next === 0 && publishedAt <= subscriber.since) continue
+      count("checked")
+      // A gap counts only if it stands in the place of the message, and has come after the message was published.
+      if (gapAt >= publishedAt) count("gap")
+      else losses.push({ subscriber, publisher, index, publishedAt })
+    }
+  }
+  for (const entry of subscriber.log) {
+    if ("gapAt" in entry) gapAt = entry.gapAt
+    else if (entry.process === publisher.id) {
+      assert(entry.index >= next, `message ${entry.index} is reordered or repeated: ${describe(subscriber, publisher)}`)
+      skipTo(entry.index)
+      count("checked")
+      next = entry.index + 1
+      gapAt = -Infinity
+    }
+  }
+  // A subscriber that has ended may have had no time to get the last messages.
+  if (subscriber.process.to === Infinity) skipTo(times.length)
+  return losses
+}
+
+const describe = ({ channel, process }: Subscriber, { id, node }: Process): string =>
+  `${process.node}, channel ${channel}, from process ${id} at ${node}`
+
+/** Checks all subscribers. Returns the counts, and the first loss that has no excuse. */
+const check = (history: History, { faults, retention }: Scenario, slack: number, isAgreed: boolean) => {
+  const counts: Counts = {}
+  const count = (key: string) => {
+    counts[key] = (counts[key] ?? 0) + 1
+  }
+  const excuseOf = (loss: Loss) => {
+    const { index, publishedAt, publisher, subscriber } = loss
+    const got = subscriber.log.flatMap((entry) => "index" in entry && entry.process === publisher.id ? entry.index : [])
+    const isFirst = got.every((other) => other > index)
+    if (isFirst && publishedAt <= subscriber.since + slack) return "a clock runs too fast"
+    // A later message reveals each loss, and so does a publisher that is within reach.
+    const isRevealed = got.some((other) => other > index) || (isAgreed && publisher.to === Infinity)
+    return isRevealed ? undefined : findExcuse(history, loss, retention)
+  }
+  for (const subscriber of history.subscribers) {
+    // after brief faults, a gap excuses no loss
+    const log = subscriber.log.filter((entry) => faults !== brief || "index" in entry)
+    for (const publisher of history.processes) {
+      for (const loss of findSilentLosses({ ...subscriber, log }, publisher, count)) {
+        const excuse = excuseOf(loss)
+        if (excuse === undefined) return { counts, loss }
+        count(excuse)
+      }
+    }
+  }
+  return { counts, loss: undefined }
+}
+
+/** Runs one seed, and adds its counts to `totals`. Returns the description of a failure, or `undefined`. */
+export const search = (seed: number, hasZones = false, totals: Counts = {}): string | undefined => {
+  const choice: Effect.Effect<Scenario> = hasZones || seed % 7 < 2 ? mixedFaults(seed, hasZones) : outage
+  const scenario = Effect.runSync(Random.withSeed(choice, seed))
+  const { detector, faults, nodes, retention, seeds, traffic } = scenario
   const protocols = hasZones ? zonedStrategies : allStrategies
   const layout = layouts[Math.floor(seed / 4) % layouts.length]!
   let starts = 0
-  const isBrief = seed % 3 === 2
-  const floods = seed % 5 === 1 ? 2 : 0
-  let history = new History(floods)
+  let history = new History(traffic)
   const found = Simulation.explore({
     nodes,
     seeds: [seed],
     maxShrinks: 0,
-    faults: schedulesOf(nodes, isBrief ? brief : harsh),
+    faults: faults === undefined ? Arbitrary.Constant([]) : schedulesOf(nodes, faults),
     link: { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
     gossip: () => ({
       zone: hasZones && layout[starts++ % layout.length]!.trim() || undefined,
-      broadcast: isBrief ? {} : { retention: "5 seconds", dedupWindow: "30 seconds", ...smallStore }
+      seeds,
+      leaveTimeout,
+      broadcast: faults === harsh ? { retention, dedupWindow: "30 seconds", ...smallStore } : { retention }
     }),
-    protocol: protocols[seed % protocols.length],
+    protocol: () => Layer.mergeAll(detector.layer(), protocols[seed % protocols.length]!),
     layer: ({ name }) => history.layer(name),
     program: Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       history.now = sim.now
+      yield* sim.observe((event) => history.record(event))
       const slack = slackOf(sim.pending())
-      yield* sim.advance("25 seconds")
+      yield* scenario.run(sim, history)
       yield* sim.until(Effect.sync(() => sim.quietFor() > 0), { atMost: "10 minutes", every: "1 second" })
       history.isOver = true
-      const isAgreed = yield* Effect.isSuccess(sim.until(sim.isAgreed, { atMost: "1 minute", every: "1 second" }))
-      yield* sim.advance("15 seconds")
-      const isSettled = isAgreed && sim.quietFor() >= 15_000
-      const runs = ({ isRunning, node }: Process) => isRunning && sim.running().includes(node)
-      for (const subscriber of history.subscribers) {
-        // after brief faults, a gap excuses no loss
-        const log = subscriber.log.filter((entry) => !isBrief || entry !== "gap")
-        for (const [id, publisher] of history.processes.entries()) {
-          check({ ...subscriber, log }, id, publisher, isSettled && runs(publisher) && runs(subscriber.process), slack)
-        }
+      // To save time, the run ends as soon as each message or its gap has arrived.
+      const isComplete = Effect.sync(() => {
+        const { counts, loss } = check(history, scenario, slack, true)
+        return loss === undefined && Object.keys(counts).every((key) => key === "checked" || key === "gap")
+      })
+      yield* sim.advance("3 seconds")
+      yield* Effect.ignore(sim.until(isComplete, { atMost: "25 seconds", every: "2 seconds" }))
+      const isExcused = Effect.sync(() => check(history, scenario, slack, true).loss === undefined)
+      yield* Effect.ignore(sim.until(isExcused, { atMost: "1 minute", every: "5 seconds" }))
+
+      const { counts, loss } = check(history, scenario, slack, yield* sim.isAgreed)
+      if (loss !== undefined) {
+        if (process.env.DBG) process.env.INFO = JSON.stringify({d:detectors.indexOf(detector),n:nodes.length,retention,ag:yield* sim.isAgreed,t:loss.publishedAt,since:loss.subscriber.since,gaps:loss.subscriber.log.flatMap(e=>"gapAt" in e?e.gapAt:[]),f:[...history.faults.values()].map(f=>[f.fault,f.from,f.to]),p:history.processes.filter(p=>p.from>0||p.to<Infinity).map(p=>[p.id,p.node,p.from,p.to,p.hasCrashed]),got:history.subscribers.filter(s=>s.channel==loss.subscriber.channel&&s.log.some(e=>e.process==loss.publisher.id&&e.index==loss.index)).map(s=>s.process.id),m:history.memberChanges.filter(e=>e.node==loss.subscriber.process.node&&e.at>1500).map(e=>e.member+e.change[0]+Math.round(e.at/1000)).join()},(k,v)=>typeof v=="number"&&v>100?Math.round(v/100)/10:v).replaceAll('"','')
+        assert.fail(`silent loss of message ${loss.index}: ${describe(loss.subscriber, loss.publisher)}`)
       }
-    }, Effect.ensuring(Effect.sync(() => [history, starts] = [new History(floods), 0])))
+      for (const [key, count] of Object.entries(counts)) totals[key] = (totals[key] ?? 0) + count
+    }, Effect.scoped, Effect.ensuring(Effect.sync(() => {
+      // after a failure, `explore` runs the seed again for its timeline
+      history = new History(traffic)
+      starts = 0
+    })))
   })
   return found._tag === "Held" ? undefined : Simulation.format(found)
 }

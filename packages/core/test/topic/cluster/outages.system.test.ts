@@ -84,6 +84,39 @@ describe("after an outage that is longer than the retention, a subscriber gets a
       })
   )
 
+  it.simulation(
+    "if an unrelated node crashes just before a split, and restarts",
+    { ...options, nodes: 12, seed: 3 },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* agree(sim)
+        const others = sim.running().filter((name) => !["n2", "n4", "n6"].includes(name))
+        const heard = yield* Effect.forEach(others, (name) => listen(sim, name))
+        yield* Effect.all([sim.advance("10 seconds"), sim.crash("n2"), sim.advance("5 seconds")])
+        yield* sim.partition(["n4", "n6"])
+        yield* Effect.all([sim.advance("20 seconds"), sim.start("n2"), sim.advance("45 seconds")])
+        for (const { gaps } of heard) assert.isAbove(gaps, 0)
+      })
+  )
+
+  it.simulation(
+    "as soon as the retention has passed, if Heartbeat needs over 30 s to notice a split",
+    { ...options, protocol: Heartbeat.layer({ phiThreshold: 10 }) },
+    (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* publishDuring(sim, Fault.partition(["n2", "n3"]))
+        yield* sim.advance("60 seconds")
+        assert.strictEqual(heard.gaps, 1)
+      })
+  )
+
+  it.simulation("if a split begins while its process is paused", options, (sim) =>
+    Effect.gen(function*() {
+      const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "40 seconds" }))
+      yield* Effect.all([sim.advance("3 seconds"), sim.partition(["n2", "n3"]), sim.advance("62 seconds")])
+      assert.strictEqual(heard.gaps, 1)
+    }))
+
   it.simulation("if its process was paused", options, (sim) =>
     Effect.gen(function*() {
       const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "100 seconds" }))
@@ -115,6 +148,13 @@ describe("after an outage that is longer than the retention, a subscriber gets a
     )
   }
 })
+
+it.simulation("a node that stops during a short outage hands off its messages afterwards", options, (sim) =>
+  Effect.gen(function*() {
+    const heard = yield* publishDuring(sim, Fault.partition(["n0"], { for: "17 seconds" }))
+    yield* Effect.all([sim.stop("n0"), sim.advance("10 seconds")])
+    assert.deepInclude(heard, { messages: 1, gaps: 0 })
+  }))
 
 describe("a subscriber gets no gap", () => {
   const expectNoGap = (title: string, nodes: number, scenario: (sim: Sim) => Step) =>

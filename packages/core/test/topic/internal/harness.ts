@@ -64,6 +64,7 @@ export class Node extends Support.Harness {
         session,
         subscriptions: new Map([["topic", subscription]]),
         now: () => this.now,
+        maxDetectionTime: () => 30_000,
         nackDelay: 500,
         hasAntiEntropy: true,
         sendsNacks: true

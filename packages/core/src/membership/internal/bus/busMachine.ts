@@ -40,7 +40,7 @@ import { type BusPing, type BusPong, type Fail, type Meet, Message as BusMessage
 import { Pinging } from "./pinging.ts"
 import { quorumOf, type QuorumState } from "./quorum.ts"
 import { Sections } from "./sections.ts"
-import { type BusSettings, retriesPerTimeout, tickOf } from "./settings.ts"
+import { type BusSettings, detectionTime, retriesPerTimeout, tickOf } from "./settings.ts"
 
 /** Number of times that a node sends its leave to all members, because a datagram can get lost. */
 const leaveRepeats = 3
@@ -453,5 +453,6 @@ export const makeProtocol = (
   name: "ClusterBus",
   messages: BusMessage,
   probes: ["BusPing"],
+  maxDetectionTime: (nodes) => detectionTime(settings, nodes),
   make: (context, saved) => new BusMachine(context, settings, options, onQuorum, saved)
 })

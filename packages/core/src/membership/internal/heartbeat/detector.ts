@@ -40,6 +40,7 @@ import {
   unpackDigests
 } from "./messages.ts"
 import {
+  detectionTime,
   gossipSettings,
   type HeartbeatSettings,
   maxInterval,
@@ -425,6 +426,7 @@ export const makeProtocol = (
   name: "Heartbeat",
   messages: HeartbeatMessage,
   probes: ["HeartbeatRequest"],
+  maxDetectionTime: (nodes) => detectionTime(settings, nodes),
   make: (context, saved) =>
     new DetectorMachine(
       context,

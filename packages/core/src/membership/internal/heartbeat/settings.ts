@@ -1,4 +1,6 @@
+import { suspicionTimeout } from "../detection/suspicion.ts"
 import type { Settings } from "../settings.ts"
+import { spreadTime } from "../spreading/updateGossip.ts"
 import { silenceAt } from "./arrivalWindow.ts"
 
 /** The options of `Heartbeat`, with times in milliseconds. */
@@ -59,3 +61,15 @@ export const sampleWindow = 1000
 
 /** Upper bound for the average interval between the heartbeats of a member. A new member starts with this interval. */
 export const maxInterval = ({ gossipInterval }: HeartbeatSettings): number => 2 * gossipInterval
+
+/** Maximum size of the messages in a datagram of the usual size, in bytes. */
+const usualDatagramSize = 1390
+
+/** Returns the longest time until all nodes know that a member has failed, in milliseconds. */
+export const detectionTime = (settings: HeartbeatSettings, nodes: number): number => {
+  const { gossipInterval, phiThreshold } = settings
+  const gossip = gossipSettings(settings)
+  const silence = silenceAt(phiThreshold) * maxInterval(settings) + spreadRounds(nodes) * gossipInterval
+  return roundsForAll(nodes, usualDatagramSize) * silence + gossipInterval +
+    suspicionTimeout(gossip.suspicionMultiplier, nodes, gossipInterval) + spreadTime(gossip, nodes)
+}

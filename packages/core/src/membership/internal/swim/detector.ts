@@ -147,6 +147,8 @@ export const makeProtocol = (
     messages: SwimMessage,
     fastCodec: probeCodec,
     probes: ["Ping"],
+    // This is an estimate. `Swim.bounds` assumes the worst order of probes, and gives minutes even for a small cluster.
+    maxDetectionTime: () => Math.max(30_000, 30 * settings.probeInterval),
     make: (context, saved) =>
       new DetectorMachine(
         context,
