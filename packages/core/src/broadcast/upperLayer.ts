@@ -43,6 +43,8 @@ export interface LowerLayer {
 export interface UpperLayer {
   /** Called once with each new batch, from this node or from a peer. */
   readonly onBatch: (rumor: Rumor) => void
+  /** Called if storing or delivering a batch has thrown, just before that defect ends the state machine. */
+  readonly onFailedBatch: (rumor: Rumor) => void
   /** Called when a member that this node had declared dead is alive again. */
   readonly onReturn: (member: Address) => void
   /**
@@ -66,6 +68,7 @@ export interface UpperLayer {
 /** Stands in for the upper layer where the broadcast protocol runs alone, as in the experiments of `pnpm lab`. */
 export const noUpperLayer: UpperLayer = {
   onBatch: () => {},
+  onFailedBatch: () => {},
   onReturn: () => {},
   isSlow: () => false,
   ownBatches: { get: () => undefined, values: () => [] },

@@ -139,3 +139,19 @@ export const framesOf = (batch: Uint8Array, { end, start }: Run): ReadonlyArray<
     }
     return frames
   })!
+
+// -----------------------------------------------------------------------------
+// the loss marker
+// -----------------------------------------------------------------------------
+
+/**
+ * Takes the place of all messages of a batch that a node has dropped after a defect. Subscribers get a gap for it. The
+ * bytes are an incomplete frame, so that they cannot be confused with a message.
+ */
+export const lossMarker = Uint8Array.of(2, 3)
+
+export const hasLossMarker = (batch: Uint8Array): boolean =>
+  attempt(batch, (reader) => {
+    header(reader)
+    return lossMarker.every((byte) => reader.byte() === byte) && reader.isAtEnd
+  }) === true

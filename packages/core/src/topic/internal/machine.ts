@@ -38,6 +38,7 @@ import type { Rumor } from "../../broadcast/Strategy.ts"
 import type { UpperLayer } from "../../broadcast/upperLayer.ts"
 import type { KernelContext, KernelMachine, KernelProtocol } from "../../node/kernel.ts"
 import type { MemberChange, Sender } from "../../node/Protocol.ts"
+import { concat, lossMarker, readHeader, writeHeader } from "./batch.ts"
 import type { Environment, GapCause, Options } from "./environment.ts"
 import { Logs } from "./log.ts"
 import * as Topic from "./messages.ts"
@@ -65,10 +66,6 @@ interface SavedState {
   readonly receiver: ReceiverState
   readonly outbox: Outbox
   readonly outages: Outages
-  /** Whether the defect has followed soon after another defect. */
-  readonly isRepeated: boolean
-  /** Whether the defect may have destroyed a batch or a gap on its way to the subscribers. */
-  readonly hasInterruptedDelivery: boolean
 }
 
 export class TopicMachine implements KernelMachine<Message>, UpperLayer {
@@ -78,15 +75,9 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   readonly #publisher: Publisher
   readonly #receiver: Receiver
   readonly #outages: Outages
-  /** The state from before a restart, until `start` has used it. */
-  #saved: SavedState | undefined
+  readonly #isRestart: boolean
   #isFlushScheduled = false
   #isWatchingOutages = false
-  /**
-   * True while the node checks for an outage and reports it to the subscribers as a gap. `Outages` reports each outage
-   * only once, so after a defect in that time, `start` must report a gap.
-   */
-  #isCheckingOutages = false
 
   constructor(
     context: KernelContext<Message>,
@@ -107,65 +98,32 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     )
     this.#receiver = new Receiver(this.#environment, saved?.receiver ?? makeReceiverState(this.broadcast.now))
     this.#outages = saved?.outages ?? new Outages(options.retention)
-    this.#saved = saved
+    this.#isRestart = saved !== undefined
   }
 
   // ---------------------------------------------------------------------------
   // start and stop
   // ---------------------------------------------------------------------------
 
-  saveState(isRepeated: boolean): SavedState {
+  saveState(): SavedState {
     return {
       broadcast: this.broadcast.saveState(),
       publisher: this.#publisher.state,
       receiver: this.#receiver.state,
       outbox: this.outbox,
-      outages: this.#outages,
-      isRepeated,
-      hasInterruptedDelivery: this.#isCheckingOutages || this.#receiver.state.isDelivering
+      outages: this.#outages
     }
   }
 
   start(): void {
-    const saved = this.#saved
-    this.#saved = undefined
+    // Any defect may have destroyed a batch or a gap on its way to the subscribers, so each restart causes a gap.
     // Report the gap first, so that the subscribers get it even if the code below throws at every restart.
-    if (saved !== undefined && (saved.isRepeated || saved.hasInterruptedDelivery)) {
-      this.#reportGap(this.broadcast.now, "Defect")
-      saved.receiver.isDelivering = false
-    }
+    if (this.#isRestart) this.#reportGap(this.broadcast.now, "Defect")
     this.broadcast.start()
-    if (saved !== undefined && !saved.isRepeated) this.#recoverFromDefect(saved)
     this.#publisher.start()
     this.#receiver.resume()
     this.flush()
     this.watchOutages()
-  }
-
-  /**
-   * After a restart, delivers the batches whose delivery the defect may have interrupted. A defect can occur after the
-   * broadcast machine has recorded the id of a batch, but before the subscribers have got the batch. The node would
-   * then treat every further copy as a duplicate, so the subscribers would never get the batch.
-   *
-   * If the defect has followed soon after another one, the batch itself may be the cause. `start` then does not
-   * call this function, and reports a gap instead.
-   */
-  #recoverFromDefect(saved: SavedState): void {
-    // The defect can also have occurred after a batch of this node entered the publisher's log, but before the
-    // broadcast machine recorded it. Spreading that batch also delivers it.
-    for (const topic of saved.publisher.topics.keys()) this.#spreadInterrupted(topic)
-    const { interruptedBatch } = saved.broadcast
-    if (interruptedBatch === undefined) return
-    // Deliver a batch through the broadcast machine if that machine has not recorded its id yet. The machine would
-    // otherwise pass on the next copy too, and a topic without order would deliver the batch twice.
-    if (this.broadcast.isNew(interruptedBatch)) this.broadcast.addInterrupted(interruptedBatch)
-    else this.#receiver.onBatch(interruptedBatch, true)
-  }
-
-  /** Spreads the last batch in the log of a topic, if a defect has kept it from the broadcast machine. */
-  #spreadInterrupted(topic: string): void {
-    const rumor = this.#publisher.state.topics.get(topic)?.log.last.rumor
-    if (rumor !== undefined && this.broadcast.isNew(rumor)) this.#publisher.spread(rumor, 1)
   }
 
   onStop(): void {
@@ -230,6 +188,12 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
 
   onBatch(rumor: Rumor): void {
     this.#receiver.onBatch(rumor)
+  }
+
+  /** Puts a loss marker in the place of the batch, so that the later batches of its publisher do not wait for it. */
+  onFailedBatch(rumor: Rumor): void {
+    const header = readHeader(rumor.payload)
+    if (header !== undefined) this.#receiver.onBatch({ ...rumor, payload: concat(writeHeader(header), lossMarker) })
   }
 
   onReturn(member: Address): void {
@@ -330,15 +294,16 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     const batch = this.outbox.openBatches.get(topic)
     if (batch === undefined) return
     const { messages } = batch
-    // Remove the messages from the outbox only after they have entered the publisher's log, so that a defect in between
-    // cannot lose them. After such a defect, the batch's number shows whether the log already has them.
-    const nextNumber = this.#publisher.nextNumber(topic)
-    batch.number ??= nextNumber
-    const isInLog = batch.number < nextNumber
-    const rumor = messages.length === 0 || isInLog ? undefined : this.#publisher.append(topic, messages)
     this.outbox.openBatches.delete(topic)
-    if (rumor !== undefined) this.#publisher.spread(rumor, messages.length)
-    if (isInLog) this.#spreadInterrupted(topic)
+    if (messages.length === 0) return
+    try {
+      this.#publisher.append(topic, messages)
+    } catch (defect) {
+      // Do not retry the messages, because one of them may be the cause. The restart publishes a loss marker in
+      // their place, which all subscribers report as a gap.
+      this.outbox.addLossMarker(topic)
+      throw defect
+    }
   }
 
   // ---------------------------------------------------------------------------
@@ -355,13 +320,11 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     this.#isWatchingOutages = true
     const check = () => {
       const { now } = this.broadcast
-      this.#isCheckingOutages = true
       // Peers still store the messages that are younger than the retention, so only older ones can be lost. A
       // subscriber that started later than the time passed to `#reportGap` needs none of those, and gets no gap.
       if (this.#outages.check(now, this.#lastContact(), context.members.size > 0)) {
         this.#reportGap(now - options.retention + maxCatchUpTime, "Outage")
       }
-      this.#isCheckingOutages = false
       context.setTimer(checkInterval, check)
     }
     check()

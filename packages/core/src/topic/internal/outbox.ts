@@ -11,7 +11,7 @@
  * node. That makes a burst cheap. A restart after a defect keeps the outbox.
  */
 import { maxStreamedSize } from "../../broadcast/protocol.ts"
-import { maxHeaderSize } from "./batch.ts"
+import { lossMarker, maxHeaderSize } from "./batch.ts"
 
 /** Maximum number of messages that this node puts into a batch. */
 const maxMessages = 1024
@@ -27,8 +27,6 @@ export interface Submission {
 /** A batch that still collects messages. */
 export class OpenBatch {
   readonly messages: Array<Uint8Array> = []
-  /** The number of the batch in the publisher's log. Undefined until the node begins to publish the batch. */
-  number: number | undefined
   readonly #maxBytes: number
   #bytes = 0
 
@@ -63,6 +61,13 @@ export class Outbox {
     if (batch === undefined || this.hasWaiting(topic) || !batch.hasRoomFor(message)) return false
     batch.add(message)
     return true
+  }
+
+  /** Opens a batch that has only the loss marker, and no room for messages. */
+  addLossMarker(topic: string): void {
+    const batch = new OpenBatch(0)
+    batch.add(lossMarker)
+    this.openBatches.set(topic, batch)
   }
 
   hasWaiting(topic: string): boolean {

@@ -146,29 +146,36 @@ export class Publisher {
     return false
   }
 
-  /** Returns the number that the next batch of a topic will get. */
-  nextNumber(topic: string): number {
-    return (this.state.topics.get(topic)?.log.last.number ?? 0) + 1
+  /**
+   * Publishes messages as the next batch of a topic.
+   *
+   * The batch enters the log last, so that members cannot request a batch from the log whose spreading has thrown. After
+   * an exception, the next batch can therefore get the same number, and the caller must make it a loss marker. Each
+   * member then gets either the messages or the marker for that number.
+   */
+  append(topic: string, messages: ReadonlyArray<Uint8Array>): void {
+    const rumor = this.#createBatch(topic, messages)
+    this.spread(rumor, messages.length)
+    this.#addToLog(rumor)
   }
 
-  /**
-   * Makes the next batch of a topic, and adds it to the log. From now on, members will notice if they miss it. The
-   * caller must pass the result to {@link spread}.
-   */
-  append(topic: string, messages: ReadonlyArray<Uint8Array>): Rumor {
+  spread(rumor: Rumor, messageCount: number): void {
+    this.#environment.broadcast.spread(rumor, messageCount)
+  }
+
+  #createBatch(topic: string, messages: ReadonlyArray<Uint8Array>): Rumor {
     const { broadcast, context: { now }, options: { session } } = this.#environment
     const { log } = this.state.topics.get(topic) ?? this.#addTopic(topic)
     const sincePrevious = Math.max(0, Math.floor(now - log.last.publishedAt))
     const header = writeHeader({ session, number: log.last.number + 1, sincePrevious })
-    const rumor = broadcast.createBatch(topic, Bytes.concat([header, ...messages]))
-    this.state.logs.append(log, rumor, now)
-    return rumor
+    return broadcast.createBatch(topic, Bytes.concat([header, ...messages]))
   }
 
-  spread(rumor: Rumor, messageCount: number): void {
-    const { broadcast, context } = this.#environment
-    broadcast.spread(rumor, messageCount)
-    for (const progress of this.state.topics.get(rumor.topic)!.members.values()) {
+  #addToLog(rumor: Rumor): void {
+    const { context } = this.#environment
+    const { log, members } = this.state.topics.get(rumor.topic)!
+    this.state.logs.append(log, rumor, context.now)
+    for (const progress of members.values()) {
       progress.onPublished(context.now)
       if (progress.owesAck) this.#scheduleTick()
     }
@@ -224,7 +231,11 @@ export class Publisher {
     const { context, options } = this.#environment
     for (const { log } of this.state.topics.values()) {
       const isOld = context.now - log.last.publishedAt >= options.retention / 2
-      if (isOld) this.spread(this.append(log.topic, []), 1)
+      if (!isOld) continue
+      // Add this batch to the log first, so that no batch with messages can get the same number after a defect.
+      const rumor = this.#createBatch(log.topic, [])
+      this.#addToLog(rumor)
+      this.spread(rumor, 1)
     }
     // Send a datagram now, so that `LatestBatch` can be piggybacked on it without waiting for other traffic.
     if (this.state.topics.size > 0) context.gossip(member)

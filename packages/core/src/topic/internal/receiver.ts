@@ -87,11 +87,7 @@ class Source {
     this.sequence = new Sequence({
       isOrdered: () => subscription()?.isOrdered ?? true,
       since: () => subscribedSince() === Infinity ? state.startedAt : subscribedSince(),
-      onBatch: (rumor) => {
-        state.isDelivering = true
-        subscription()?.onBatch(rumor)
-        state.isDelivering = false
-      },
+      onBatch: (rumor) => subscription()?.onBatch(rumor),
       onGap: (localPublishTime) => subscription()?.onGap(localPublishTime, "Missing")
     }, (size) => {
       this.unacknowledgedWindows += windowsOf(size, options)
@@ -124,17 +120,11 @@ export interface ReceiverState {
   /** The start time of the node. Without a subscriber, the node needs the batches from this time on. */
   readonly startedAt: number
   readonly sources: RecentMap<string, Source>
-  /**
-   * True while the subscribers are getting a batch that its sequence already counts as delivered. After a defect in
-   * that time, nobody knows which of them have got the batch, so they need a gap.
-   */
-  isDelivering: boolean
 }
 
 export const makeReceiverState = (startedAt: number): ReceiverState => ({
   startedAt,
-  sources: new RecentMap<string, Source>(maxSources, ({ sequence }) => sequence.skipTo(sequence.latest)),
-  isDelivering: false
+  sources: new RecentMap<string, Source>(maxSources, ({ sequence }) => sequence.skipTo(sequence.latest))
 })
 
 export class Receiver {
@@ -168,12 +158,8 @@ export class Receiver {
   // batches, and the messages of publishers
   // ---------------------------------------------------------------------------
 
-  /**
-   * Handles a batch from this node or from a peer.
-   *
-   * @param isRetry whether a defect has interrupted an earlier call with this batch
-   */
-  onBatch(rumor: Rumor, isRetry = false): void {
+  /** Handles a batch from this node or from a peer. */
+  onBatch(rumor: Rumor): void {
     const { broadcast, options } = this.#environment
     const { origin, topic } = rumor
     const header = readHeader(rumor.payload)
@@ -182,7 +168,6 @@ export class Receiver {
 
     const { number, session, sincePrevious } = header
     const source = this.#source({ topic, origin, session })
-    if (isRetry && source.sequence.has(number)) return
     this.#recordProgress(source, number, rumor)
     const position = this.#positionOf(number, broadcast.now - rumor.localPublishTime)
     source.sequence.add(rumor, position, position.localPublishTime - driftFactor * sincePrevious)

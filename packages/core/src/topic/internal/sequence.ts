@@ -107,7 +107,6 @@ export class Sequence {
   add(rumor: Rumor, position: Position, previousPublishTime: number): void {
     const { localPublishTime, number } = position
     const isOrdered = this.consumer.isOrdered()
-    // Record the batch before delivering it, so that the retry after a defect cannot deliver it a second time.
     if (!this.has(number)) {
       const previous = { number: number - 1, localPublishTime: previousPublishTime }
       this.learn(previous)

@@ -49,6 +49,9 @@ const defectAfter = (owner: Class, method: string, isFailing: (result: unknown) 
     })
 }
 
+const assertMessagesOrGap = ({ gaps, messages }: { gaps: number; messages: number }, accepted: number) =>
+  assert.isTrue(messages >= accepted || gaps > 0, `${messages} of ${accepted} messages, and no gap`)
+
 const stages: ReadonlyArray<readonly [Class, string]> = [
   [Publisher, "maxBatchSize"],
   [BroadcastMachine, "createBatch"],
@@ -86,7 +89,7 @@ describe.each(stages.map(([owner, method]) => ({ owner, method, name: `${owner.n
         run
       )
       for (const { gaps, messages } of subscribers) {
-        assert.isTrue(messages >= accepted || gaps > 0, `${messages} of ${accepted} messages, and no gap`)
+        assertMessagesOrGap({ gaps, messages }, accepted)
         // a call that fails with `Broken` may still have published its message
         assert.isAtMost(messages, Math.min(5, accepted + 1))
       }
@@ -126,7 +129,7 @@ it("a defect while the full log evicts a batch does not publish the next batch t
           return heard
         })
     )
-  assert.deepInclude(Plant.during(defectIn(Log, "evictOldest", (call) => call === 1), run), { messages: 20, gaps: 0 })
+  assert.deepInclude(Plant.during(defectIn(Log, "evictOldest", (call) => call === 1), run), { messages: 20, gaps: 1 })
 })
 
 describe("on a topic without order", () => {
@@ -139,7 +142,8 @@ describe("on a topic without order", () => {
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
         const received = { n0: [] as Array<string>, n1: [] as Array<string> }
         for (const [name, payloads] of Object.entries(received)) {
-          const messages = yield* sim.on(name, Unordered.use((topic) => topic.subscribe({ onGap: Effect.die })))
+          const onGap = () => Effect.sync(() => payloads.push("gap"))
+          const messages = yield* sim.on(name, Unordered.use((topic) => topic.subscribe({ onGap })))
           yield* Effect.forkScoped(
             Stream.runForEach(messages, ({ payload }) => Effect.sync(() => payloads.push(payload)))
           )
@@ -149,6 +153,13 @@ describe("on a topic without order", () => {
         return received
       }))
 
+  const assertOnceOrGap = (received: ReturnType<typeof run>) => {
+    for (const elements of Object.values(received)) {
+      assert.isNotEmpty(elements)
+      assert.isAtMost(elements.filter((element) => element === "hello").length, 1)
+    }
+  }
+
   it.each([
     ["before the publisher spreads a batch", Publisher, "spread", 1],
     ["before the publisher stores a batch", RumorStore, "add", 1],
@@ -157,11 +168,11 @@ describe("on a topic without order", () => {
     ["while a member records the number of a batch", Sequence, "learn", 2]
   ])("a defect %s does not deliver the batch twice", (_, owner, method, failingCall) => {
     const received = Plant.during(defectIn(owner, method, (call) => call === failingCall), run)
-    assert.deepStrictEqual(received, { n0: ["hello"], n1: ["hello"] })
+    assertOnceOrGap(received)
   })
 
   it("a defect right after a batch has entered the log does not publish its messages twice", () => {
-    assert.deepStrictEqual(Plant.during(defectAfter(Logs, "append"), run), { n0: ["hello"], n1: ["hello"] })
+    assertOnceOrGap(Plant.during(defectAfter(Logs, "append"), run))
   })
 })
 
@@ -175,21 +186,21 @@ const heardByMember = <E>(steps: (sim: Sim) => ReadonlyArray<Effect.Effect<unkno
       return heard
     }))
 
-it("a member delivers the batch that has met a defect, even if the publisher crashes before the restart", () => {
+it("a member reports the batch that has met a defect, even if the publisher crashes before the restart", () => {
   const run = () =>
     heardByMember((sim) => [publish(sim, "n0"), sim.advance("100 millis"), sim.crash("n0"), sim.advance("5 seconds")])
   // the first call stores the batch at the publisher
-  assert.deepInclude(Plant.during(defectIn(RumorStore, "add", (call) => call === 2), run), { messages: 1, gaps: 0 })
+  assertMessagesOrGap(Plant.during(defectIn(RumorStore, "add", (call) => call === 2), run), 1)
 })
 
-it("a publisher spreads a batch that a repeated defect has left in its log", () => {
+it("a publisher that stops reports a dropped batch, although its loss marker meets a defect too", () => {
   const run = () =>
     heardByMember((sim) => [Effect.ignore(publish(sim, "n0")), sim.stop("n0"), sim.advance("5 seconds")])
   const defects = Plant.all(
     defectIn(BroadcastMachine, "createBatch", (call) => call === 1),
     defectAfter(Log, "append")
   )
-  assert.deepInclude(Plant.during(defects, run), { messages: 1, gaps: 0 })
+  assertMessagesOrGap(Plant.during(defects, run), 1)
 })
 
 describe("a subscriber gets a gap", () => {
@@ -257,21 +268,20 @@ describe("a member that is cut off while the publisher ends", () => {
     [RumorHandoff, "respond"],
     [RumorSender, "message"]
   ]
-  // Leave out `Channels`, because a defect there rightly gives the subscriber a gap instead of the message.
-  const allStages = [...stages, ...laterStages].filter(([owner]) => owner !== Channels)
+  const allStages = [...stages, ...laterStages]
 
   describe.each(allStages.map(([owner, method]) => ({ owner, method, name: `${owner.name}.${method}` })))(
     "after two defects in $name",
     ({ method, owner }) => {
-      it.each([1, 2, 3, 4, 5, 6])("gets the messages, if the first defect is in call %i", (first) => {
+      it.each([1, 2, 3, 4, 5, 6])("gets the messages or a gap, if the first defect is in call %i", (first) => {
         const twoDefects = defectIn(owner, method, (call) => call === first || call === first + 1)
         const { accepted, heard } = Plant.during(twoDefects, run)
-        assert.isAtLeast(heard.messages, accepted)
+        assertMessagesOrGap(heard, accepted)
       })
     }
   )
 
-  it.each(["stop", "crash"] as const)("gets a message of which a defect has left n1 only the id, after a %s", (end) => {
+  it.each(["stop", "crash"] as const)("gets a message whose storing at n1 has met a defect, after a %s", (end) => {
     let calls = 0
     // the sixth call records the id of the third message at n1
     const { heard } = Plant.during(defectAfter(SeenRumors, "add", () => ++calls === 6), () => run(end))
@@ -319,4 +329,49 @@ it("a node that stops passes on the messages of a killed publisher, although a d
         })
     )
   assert.deepInclude(Plant.during(defectIn(RumorHandoff, "adopt", () => true), run), { messages: 1 })
+})
+
+describe("a message that throws each time becomes a gap of the kind `Lost`, and the next message arrives", () => {
+  class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
+
+  const checkPoison = (bytes: Uint8Array) => {
+    if (Buffer.from(bytes).includes("poison")) throw new Error("planted")
+  }
+
+  const run = () =>
+    Simulation.runUnsafe({ nodes: 2, layer: News.layer }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
+        const heard = new Set<string>()
+        yield* sim.on(
+          "n1",
+          News.use((news) => news.channel("room").listen({
+            onMessage: ({ payload }) => Effect.sync(() => heard.add(payload)),
+            onGap: ({ kind }) => Effect.sync(() => heard.add(kind))
+          }))
+        )
+        for (const text of ["poison", "next"]) {
+          yield* sim.on("n0", News.use((news) => Effect.ignore(news.channel("room").publish(text))))
+          yield* sim.advance("2 seconds")
+        }
+        return [...heard]
+      }))
+
+  it("if no node can store it", () => {
+    const bug = Plant.method(RumorStore.prototype, "add", (sound) =>
+      function(this: RumorStore, held, ...rest) {
+        checkPoison(held.rumor.payload)
+        return sound.call(this, held, ...rest)
+      })
+    assert.deepStrictEqual(Plant.during(bug, run), ["Lost", "next"])
+  })
+
+  it("if only a member cannot deliver it", () => {
+    const bug = Plant.method(Receiver.prototype, "onBatch", (sound) =>
+      function(this: Receiver, rumor) {
+        if (rumor.hops > 0) checkPoison(rumor.payload)
+        return sound.call(this, rumor)
+      })
+    assert.deepStrictEqual(Plant.during(bug, run), ["Lost", "next"])
+  })
 })

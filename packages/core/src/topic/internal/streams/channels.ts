@@ -13,7 +13,7 @@ import type { Ended, GaveUp, GossipError } from "../../../internal/errors.ts"
 import { Subscriptions } from "../../../internal/subscription.ts"
 import { unreadableData } from "../../../internal/unreadableData.ts"
 import type { Kernel } from "../../../node/kernel.ts"
-import { channelKey, splitBatch } from "../batch.ts"
+import { channelKey, hasLossMarker, splitBatch } from "../batch.ts"
 import type { GapCause } from "../environment.ts"
 import type * as Element from "./element.ts"
 import { countOf, type Delivery, type Event, type Gap, Inbox, type Limits, type Part } from "./inbox.ts"
@@ -36,6 +36,8 @@ const gapWarnings: Record<GapCause, (topic: string) => string> = {
   Outage: (topic) =>
     `this node has been out of reach of other members for longer than the retention, and may have missed messages of ` +
     `topic ${topic}. Its streams report a gap`,
+  Dropped: (topic) =>
+    `this node or a publisher has dropped messages of topic ${topic} after a defect. The streams of this node report a gap`,
   Defect: (topic) =>
     `this node has had a defect, and may have lost messages of topic ${topic}. Its streams report a gap`
 }
@@ -77,6 +79,7 @@ export class Channels<A> {
     const { localPublishTime } = rumor
     const found = splitBatch(rumor.payload, this.#channels)
     if (found === undefined) {
+      if (hasLossMarker(rumor.payload)) return this.reportGap(localPublishTime, "Dropped")
       this.#reportUnreadable(rumor, ["the batch is malformed"])
       return this.#publishToAllChannels({ _tag: "Gap", localPublishTime, kind: "Unreadable" })
     }
