@@ -26,6 +26,7 @@ export class GossipError extends Error {
  * - `InvalidOption`: an option, a `GOSSIP_` variable or an argument is wrong. The message names it.
  * - `InvalidPayload`: the schema rejects a message or a value, or it cannot be encoded.
  * - `PayloadTooLarge`: a message has more than 1 MiB.
+ * - `PublishQueueFull`: 64 MB of messages already wait to be published. Await your calls of `publish`.
  * - `EntryTooLarge`: a key in a map has more than 1 KiB, or a value has more than 256 KiB.
  * - `UnreadableEntry`: a map has a value that the schema of this process rejects.
  * - `NotSynced`: a map cannot be read, because this process has not been able to fetch its content.
@@ -48,6 +49,7 @@ export type ErrorCode =
   | "InvalidOption"
   | "InvalidPayload"
   | "PayloadTooLarge"
+  | "PublishQueueFull"
   | "EntryTooLarge"
   | "UnreadableEntry"
   | "NotSynced"

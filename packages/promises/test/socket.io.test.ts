@@ -74,6 +74,23 @@ describe("the socket.io adapter", () => {
     expect(await receivedEvents()).toEqual([[event], [event], [event]])
   })
 
+  it("logs the loss of broadcasts while 64 MB wait in all namespaces together", async () => {
+    const { a, cluster, lines, receivedEvents } = await threeServers()
+    // The topic refuses messages of this size later, which saves the time for sending them.
+    const content = Buffer.alloc(10_000_000)
+
+    for (const namespace of [a.io.of("/"), a.io.of("/other")]) {
+      namespace.to("nobody").emit("first")
+      for (let count = 0; count < 4; count++) namespace.to("nobody").emit("file", content)
+    }
+    await cluster.advance(1000)
+    a.io.emit("later")
+    a.io.to("nobody").emit("file", content)
+
+    expect(await receivedEvents()).toEqual([[["later"]], [["later"]], [["later"]]])
+    expect(lines.filter(({ message }) => message.includes("limit of 64000000 bytes"))).toHaveLength(2)
+  })
+
   it("respects rooms, exceptions and local broadcasts", async () => {
     const { a, b, receivedEvents } = await threeServers()
     await b.socket.join("room")

@@ -25,6 +25,22 @@ export class PayloadTooLarge extends Schema.TaggedError<PayloadTooLarge>()("Payl
 }
 
 /**
+ * The messages that wait to be published on this node have reached `maxQueuedBytes`. Nothing was published.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class PublishQueueFull extends Schema.TaggedError<PublishQueueFull>()("PublishQueueFull", {
+  topic: Schema.String,
+  /** The value of `maxQueuedBytes`. */
+  limit: Schema.Int
+}) {
+  override get message() {
+    return `could not publish on topic ${this.topic}, because the waiting messages have reached the limit of ${this.limit} bytes (maxQueuedBytes): await each call, or use a bounded concurrency, such as 256 calls at a time`
+  }
+}
+
+/**
  * The node already has a topic with this name.
  *
  * @category errors
@@ -59,7 +75,7 @@ export class InvalidPayload extends Schema.TaggedError<InvalidPayload>()("Invali
  * @category errors
  * @since 0.1.0
  */
-export type BroadcastErrorReason = PayloadTooLarge | TopicTaken | InvalidPayload
+export type BroadcastErrorReason = PayloadTooLarge | PublishQueueFull | TopicTaken | InvalidPayload
 
 /**
  * The failure of a topic. `R` lists the possible reasons. The error has the message of its `reason`.

@@ -54,6 +54,7 @@ import {
   fail,
   InvalidPayload,
   type PayloadTooLarge,
+  type PublishQueueFull,
   type TopicTaken
 } from "../broadcast/errors.ts"
 import { isFireAndForget, TopicName } from "../broadcast/protocol.ts"
@@ -104,6 +105,7 @@ export interface Channel<A> {
    *
    * Under load, this effect waits so that it does not outrun the fastest member. It also waits for a slow member that
    * is about to lose messages of this topic, but for at most 4 s. After that, the slow member gets a gap.
+   * If concurrent calls have queued 64 MB (`maxQueuedBytes` of `Broadcast.Options`), it fails with `PublishQueueFull`.
    *
    * Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
    * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`. The message
@@ -111,7 +113,10 @@ export interface Channel<A> {
    */
   readonly publish: (
     payload: A
-  ) => Effect.Effect<void, BroadcastError<InvalidPayload | PayloadTooLarge> | GossipError<Ended | Broken>>
+  ) => Effect.Effect<
+    void,
+    BroadcastError<InvalidPayload | PayloadTooLarge | PublishQueueFull> | GossipError<Ended | Broken>
+  >
 
   /**
    * Calls `onMessage` for each message that is published after this effect has returned, until the scope closes. The

@@ -14,6 +14,7 @@
  * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries.
  * `lossDetector.ts` decides when that is necessary.
  */
+import { makeLogLimit } from "@effect-gossip/core/internal"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Presence from "@effect-gossip/core/presence/Presence"
 import * as Topic from "@effect-gossip/core/topic/Topic"
@@ -98,12 +99,21 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
   const unsent = new Set<string>()
   let latest = 0
 
-  // Ignore a failure to publish. The number of the failed batch is not reused, so the other nodes notice that a batch
-  // is missing, and drop everything.
+  const limitWarnings = makeLogLimit()
+  const warnOfLoss = ({ message }: Error) =>
+    limitWarnings(
+      Effect.logWarning(`could not send invalidations of ${self.channel}, so other nodes drop everything: ${message}`)
+    )
+
+  // Do not retry a failed batch. Its number is not reused, so the other nodes notice that a batch is missing, and drop
+  // everything.
   const publish = (isLast: boolean) =>
     Effect.suspend(() => {
       latest++
-      return Effect.ignore(batches.publish({ id: self.id, number: latest, isLast, keys: takeBatch(unsent) }))
+      return batches.publish({ id: self.id, number: latest, isLast, keys: takeBatch(unsent) }).pipe(
+        Effect.catchTag("BroadcastError", warnOfLoss),
+        Effect.ignore
+      )
     })
   const flush = Effect.whileLoop({
     while: () => unsent.size > 0,

@@ -16,6 +16,11 @@ import { lossMarker, maxHeaderSize } from "./batch.ts"
 /** Maximum number of messages that this node puts into a batch. */
 const maxMessages = 1024
 
+/** An estimate of the memory that a waiting call needs besides its message, for example for its fiber, in bytes. */
+const callOverhead = 1024
+
+const costOf = (message: Uint8Array): number => message.length + callOverhead
+
 /** One call of `publish`. */
 export interface Submission {
   readonly topic: string
@@ -54,6 +59,20 @@ export class Outbox {
   readonly openBatches = new Map<string, OpenBatch>()
   /** The waiting messages of each topic, in the order in which `publish` was called. No set is empty. */
   readonly #queues = new Map<string, Set<Submission>>()
+  #queuedBytes = 0
+
+  /** The memory that the waiting calls of all topics need, in bytes. */
+  get queuedBytes(): number {
+    return this.#queuedBytes
+  }
+
+  /**
+   * Returns whether a message may wait. The first message of each topic always may, so that a caller that awaits each
+   * call is refused neither for a large message, nor for a flood on another topic.
+   */
+  canEnqueue(topic: string, message: Uint8Array, maxQueuedBytes: number): boolean {
+    return !this.hasWaiting(topic) || this.#queuedBytes + costOf(message) <= maxQueuedBytes
+  }
 
   /** Adds a message to the open batch. Returns false if there is none, if it is full, or if earlier messages wait. */
   tryAddToBatch(topic: string, message: Uint8Array): boolean {
@@ -92,13 +111,15 @@ export class Outbox {
     const queue = this.#queues.get(submission.topic)
     if (queue === undefined) this.#queues.set(submission.topic, new Set([submission]))
     else queue.add(submission)
+    this.#queuedBytes += costOf(submission.message)
   }
 
   /** Removes a message from its queue, if it is still there. */
   dequeue(submission: Submission): void {
     const queue = this.#queues.get(submission.topic)
     if (queue === undefined) return
-    queue.delete(submission)
+    const wasWaiting = queue.delete(submission)
+    if (wasWaiting) this.#queuedBytes -= costOf(submission.message)
     if (queue.size === 0) this.#queues.delete(submission.topic)
   }
 }

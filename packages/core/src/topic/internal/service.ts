@@ -4,7 +4,13 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import { Broadcast, type Settings } from "../../broadcast/Broadcast.ts"
-import { type BroadcastError, fail, PayloadTooLarge, type TopicTaken } from "../../broadcast/errors.ts"
+import {
+  type BroadcastError,
+  fail,
+  PayloadTooLarge,
+  PublishQueueFull,
+  type TopicTaken
+} from "../../broadcast/errors.ts"
 import * as Rumors from "../../broadcast/service.ts"
 import type { Strategy } from "../../broadcast/Strategy.ts"
 import { Reader } from "../../internal/bytes.ts"
@@ -22,7 +28,7 @@ export interface Topics {
   readonly publish: (
     topic: string,
     message: Uint8Array
-  ) => Effect.Effect<void, BroadcastError<PayloadTooLarge> | GossipError<Ended | Broken>>
+  ) => Effect.Effect<void, BroadcastError<PayloadTooLarge | PublishQueueFull> | GossipError<Ended | Broken>>
 
   /** Delivers the batches of a topic until the scope closes. The node publishes on this topic with `strategy`. */
   readonly subscribe: (
@@ -77,8 +83,15 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
     const { broadcast, outbox } = attached.machine()
     const limit = Math.max(0, broadcast.maxPayloadSize(topic) - maxHeaderSize)
     if (message.length > limit) return fail(new PayloadTooLarge({ size: message.length, limit }))
+    const { maxQueuedBytes } = settings
+    if (!outbox.canEnqueue(topic, message, maxQueuedBytes)) {
+      return fail(new PublishQueueFull({ topic, limit: maxQueuedBytes }))
+    }
     const isBatchFull = outbox.openBatches.has(topic) && !outbox.hasWaiting(topic)
-    const submission = { topic, message }
+    // Copy the message if the queue is long. It is a view of the encoder's buffer, and would otherwise keep the refused
+    // messages in that buffer in memory.
+    const isQueueLong = 2 * outbox.queuedBytes > maxQueuedBytes
+    const submission = { topic, message: isQueueLong ? message.slice() : message }
     outbox.enqueue(submission)
     const accepted = attached.run<void>((machine, complete) => machine.publish(submission, complete))
     return Effect.ensuring(

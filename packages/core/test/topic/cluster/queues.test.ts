@@ -1,0 +1,40 @@
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { agree, Feed, listen, publish } from "./helpers.ts"
+
+/** Starts all calls at the same time, and returns the outcome of each. */
+const publishConcurrently = (count: number, size: number) =>
+  Feed.use((feed) => feed.publish({ sentAt: 0, padding: "x".repeat(size) })).pipe(
+    Effect.match({ onSuccess: () => "accepted", onFailure: ({ reason }) => reason._tag }),
+    Effect.replicateEffect(count, { concurrency: "unbounded" })
+  )
+
+const withSmallQueue = { nodes: 2, layer: Feed.layer, gossip: { broadcast: { maxQueuedBytes: 50_000 } } }
+
+it.each([[10_000, 4], [0, 48]])(
+  "refuses concurrent calls beyond the limit, with %i bytes each",
+  (size, fitting) =>
+    Simulation.runUnsafe(
+      withSmallQueue,
+      Effect.fnUntraced(function*(sim) {
+        yield* agree(sim)
+        const heard = yield* listen(sim, "n1")
+        for (const round of [1, 2]) {
+          const outcomes = yield* sim.on("n0", publishConcurrently(60, size))
+          yield* sim.advance("2 seconds")
+          assert.lengthOf(outcomes.filter((outcome) => outcome === "PublishQueueFull"), 60 - fitting)
+          assert.deepInclude(heard, { messages: round * fitting, gaps: 0 })
+        }
+      })
+    )
+)
+
+it("never refuses a loop that awaits each call, even if one message exceeds the limit", () =>
+  Simulation.runUnsafe(
+    withSmallQueue,
+    Effect.fnUntraced(function*(sim) {
+      yield* agree(sim)
+      assert.isTrue(yield* Effect.isSuccess(publish(sim, "n0", { count: 10, size: 60_000 })))
+    })
+  ))
