@@ -90,6 +90,12 @@ export class Harness implements DirectoryContext<Message> {
     else if (options?.open === true) this.connected.add(to)
     return isOpen
   }
+  readonly hasSendRoom = (): boolean => true
+
+  readonly whenSendRoom = (action: () => void): void => {
+    this.setTimer(0, action)
+  }
+
   readonly canStream = (to: Address): boolean => this.connected.has(to)
   readonly lastContact = (): number => this.now
   readonly gossip = (to: Address): void => void this.gossiped.push(to)

@@ -42,6 +42,8 @@ export interface LogLine {
 /** The functions through which the actor calls the asynchronous part of the node. */
 export interface Callbacks extends LinkCallbacks {
   readonly resolve: (lookup: Lookup) => void
+  readonly hasSendRoom: () => boolean
+  readonly whenSendRoom: (callback: () => void) => void
   readonly isHeardSince: (member: Peer, time: number) => boolean
   readonly watch: DirectoryContext["watch"]
   /** Returns false if the queue of log lines is full. */

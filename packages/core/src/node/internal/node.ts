@@ -155,7 +155,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   yield* Effect.addFinalizer(() => Effect.sync(() => counters.remove()))
 
   const dispatcher = yield* Effect.withFiber((fiber) => Effect.succeed(fiber.currentDispatcher))
-  const mailbox = new Mailbox(options.mailboxCapacity, dispatcher, () => outgoing.hasRoom)
+  const hasSendRoom = (): boolean => outgoing.hasRoom(link.unflushed)
+  const mailbox = new Mailbox(options.mailboxCapacity, dispatcher, hasSendRoom)
   const logs = yield* Queue.bounded<LogLine>(logCapacity)
   const failed = yield* Deferred.make<never, GossipError<Ended>>()
   let requests: Array<Request> = []
@@ -226,6 +227,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     counters,
     callbacks: {
       send: (to, datagram) => outgoing.send(to, datagram),
+      hasSendRoom,
+      whenSendRoom: (callback) => mailbox.command({ _tag: "Callback", callback }),
       sendFrame: (target, frame) => network.sendFrame(target, frame),
       streamTo: (target, opening) => network.streamTo(target, opening),
       isHeardSince: (member, time) => connections.isHeardSince(member, time),

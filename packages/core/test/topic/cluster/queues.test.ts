@@ -1,6 +1,7 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
+import * as Gossip from "../../../src/Gossip.ts"
 import { agree, Feed, listen, publish } from "./helpers.ts"
 
 /** Starts all calls at the same time, and returns the outcome of each. */
@@ -36,5 +37,18 @@ it("never refuses a loop that awaits each call, even if one message exceeds the 
     Effect.fnUntraced(function*(sim) {
       yield* agree(sim)
       assert.isTrue(yield* Effect.isSuccess(publish(sim, "n0", { count: 10, size: 60_000 })))
+    })
+  ))
+
+it("a burst does not overflow the send queue", () =>
+  Simulation.runUnsafe(
+    { nodes: 6, layer: Feed.layer, gossip: { sendCapacity: 64 } },
+    Effect.fnUntraced(function*(sim) {
+      yield* agree(sim)
+      const heard = yield* listen(sim, "n1")
+      yield* sim.on("n5", publishConcurrently(100, 1000))
+      yield* sim.advance("100 millis")
+      assert.strictEqual(sim.count("n5", Gossip.Metrics.drops, { reason: "SendQueueFull" }), 0)
+      assert.deepInclude(heard, { messages: 100, gaps: 0 })
     })
   ))

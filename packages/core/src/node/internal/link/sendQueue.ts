@@ -47,11 +47,13 @@ export class SendQueue {
   }
 
   /**
-   * Whether the node may handle commands from the application, which cause further datagrams. Commands wait once the
-   * queue is half full, so that the other half stays free for the protocols' own messages.
+   * Returns whether the node may handle commands from the application, and spread its own rumors. Both wait once the
+   * queue is half full, so that the other half stays free for the other messages of the protocols.
+   *
+   * @param unflushed the number of messages that are not in datagrams yet. Each of them may need its own datagram
    */
-  get hasRoom(): boolean {
-    return 2 * this.#queue.size < this.#options.capacity
+  hasRoom(unflushed: number): boolean {
+    return 2 * (this.#queue.size + unflushed) < this.#options.capacity
   }
 
   /** Sends a datagram now, or queues it. Returns false if the queue is full. */
