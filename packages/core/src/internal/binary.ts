@@ -2,7 +2,7 @@
  * Encodes application values according to their schemas, using the mode of `SchemaBinary` that lets a schema gain and
  * lose fields (the evolvable mode).
  */
-import { toCodec } from "effect/encoding/SchemaBinary"
+import { encoder, toCodec } from "effect/encoding/SchemaBinary"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 
@@ -23,6 +23,11 @@ export const shorten = (text: string, size = maxProblemSize): string => {
 export interface Binary<A> {
   /** Encodes a value. Fails with the reason if the schema rejects it, and never throws. */
   readonly encode: (value: A) => Result.Result<Uint8Array, string>
+  /**
+   * Like `encode`, but faster. The result can be a view of a larger buffer, which it keeps in memory. So use this
+   * function only for bytes that you copy or drop soon.
+   */
+  readonly encodeView: (value: A) => Result.Result<Uint8Array, string>
   /** Decodes bytes. Fails with the reason if the schema rejects them, and never throws. */
   readonly decode: (bytes: Uint8Array) => Result.Result<A, string>
 }
@@ -40,12 +45,22 @@ export const binary = <A>(schema: Schema.Codec<A, unknown, never, never>): Binar
   const codec = toCodec(schema) as unknown as Schema.Codec<A, Uint8Array>
   const encode = Schema.encodeResult(codec)
   const decode = Schema.decodeUnknownResult(codec)
+  const writer = encoder(schema)
+  // Copy the bytes, because they are a view of a larger buffer, which they would keep in memory.
+  const encodeCopy = (value: A) =>
+    attempt(() =>
+      Result.mapBoth(encode(value), { onFailure: ({ message }) => message, onSuccess: (bytes) => bytes.slice() })
+    )
   return {
-    // copy the bytes, because `toCodec` reuses its buffer
-    encode: (value) =>
-      attempt(() =>
-        Result.mapBoth(encode(value), { onFailure: ({ message }) => message, onSuccess: (bytes) => bytes.slice() })
-      ),
+    encode: encodeCopy,
+    encodeView: (value) => {
+      try {
+        return Result.succeed(writer.encode(value))
+      } catch {
+        // encode the value again, so that both functions describe an invalid value in the same words
+        return encodeCopy(value)
+      }
+    },
     decode: (bytes) => attempt(() => Result.mapError(decode(bytes), ({ message }) => shorten(message)))
   }
 }

@@ -497,7 +497,8 @@ const make = Effect.fnUntraced(function*<K, V>(
   const attributes = { map: id }
   const map: ReplicatedMap<K, V> = {
     awaitSynced: collection.gate.awaitSynced,
-    get: (key) => synced.read(Effect.flatMap(encodeKey(key), (bytes) => valueOf(find(bytes)))),
+    get: (key) =>
+      synced.read(Effect.suspend(() => Effect.flatMapEager(encodeKey(key), (bytes) => valueOf(find(bytes))))),
     entries: synced.read(readAll(collection.entries)),
     dropped: readAll(collection.dropped),
     restoreDropped,
@@ -668,20 +669,18 @@ const makeWriter = <K, V>(
   { collection, id, keys, locks, settings, values }: MapParts<K, V>,
   { find, valueOf }: ReturnType<typeof makeReader<K, V>>
 ) => {
-  const encodeKey = (key: K) =>
-    Effect.suspend(() =>
-      Result.match(keys.encode(key), {
-        onFailure: (problem) => fail(new InvalidKey({ map: id, problem })),
-        onSuccess: Effect.succeed
-      })
-    )
-  const encodeValue = (value: V) =>
-    Effect.suspend(() =>
-      Result.match(values.encode(value), {
-        onFailure: (problem) => fail(new InvalidValue({ map: id, problem })),
-        onSuccess: Effect.succeed
-      })
-    )
+  // These two functions encode at once, so call them only within an effect. Views are enough, because the map keeps the
+  // bytes only until it has packed its next rumor.
+  const encodeKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> => {
+    const bytes = keys.encodeView(key)
+    if (Result.isSuccess(bytes)) return Effect.succeed(bytes.success)
+    return fail(new InvalidKey({ map: id, problem: bytes.failure }))
+  }
+  const encodeValue = (value: V): Effect.Effect<Uint8Array, ReplicationError<InvalidValue>> => {
+    const bytes = values.encodeView(value)
+    if (Result.isSuccess(bytes)) return Effect.succeed(bytes.success)
+    return fail(new InvalidValue({ map: id, problem: bytes.failure }))
+  }
   const lifetimeOf = (options: SetOptions | undefined): Effect.Effect<number | undefined, GossipError<InvalidOption>> =>
     options?.timeToLive === undefined
       ? Effect.succeed(finite(settings.timeToLive))
@@ -709,16 +708,19 @@ const makeWriter = <K, V>(
   ): Effect.Effect<Write, ReplicationError<UnreadableEntry>> => {
     if (options?.overwriteUnreadable === true) return Effect.succeed(write)
     const entry = find(write.key)
-    if (entry === undefined) return Effect.succeed({ ...write, expects: "None" })
-    const protectedWrite = { ...write, expects: entry.version }
-    return Effect.as(valueOf(entry), protectedWrite)
+    const { key, timeToLive, value } = write
+    const protectedWrite: Write = { key, value, timeToLive, expects: entry?.version ?? "None" }
+    return entry === undefined ? Effect.succeed(protectedWrite) : Effect.as(valueOf(entry), protectedWrite)
   }
 
-  const writeOne = (one: Write, options: WriteOptions | undefined) =>
-    locks.hold(toText(one.key))(
+  const writeOne = (one: Write, options: WriteOptions | undefined) => {
+    const attempt: Effect.Effect<Version, WriteError | ReplicationError<UnreadableEntry>> = Effect.flatMap(
+      Effect.suspend(() => Effect.flatMapEager(protect(one, options), (write) => collection.write([write]))),
       // a single write always has a version
-      Effect.map(write(() => Effect.map(protect(one, options), (write) => [write])), (version) => version!)
+      (version) => version === "Outdated" ? attempt : Effect.succeed(version!)
     )
+    return locks.hold(toText(one.key))(attempt)
+  }
 
   const restoreDropped = Effect.gen(function*() {
     let count = 0

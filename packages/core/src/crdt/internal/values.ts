@@ -31,7 +31,7 @@ const binaryOrNone = <A>(schema: Schema.Codec<A, unknown, never, never>): Binary
     return binary(schema)
   } catch (error) {
     const problem = Result.fail(String(error))
-    return { encode: () => problem, decode: () => problem }
+    return { encode: () => problem, encodeView: () => problem, decode: () => problem }
   }
 }
 
