@@ -275,6 +275,12 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   struct("CanaryReply", { origin: name, member: name, nonce: uint32 }, { held: uint32 }),
   struct("PresenceDigest", { hash: uint32 }),
   struct("PresenceVersions", { counts: some }),
+  struct("PresenceListRequest", { listId: incarnation }),
+  struct(
+    "PresenceList",
+    { listId: incarnation },
+    { part: Arbitrary.all({ count: incarnation, slots: some, hasMore: Arbitrary.schema(Schema.Boolean) }) }
+  ),
   struct("PresencePull", {
     lists: Arbitrary.array(Arbitrary.all({ owner: name, id: incarnation, after: incarnation }), { maxLength: 3 })
   }),

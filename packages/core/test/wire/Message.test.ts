@@ -66,6 +66,8 @@ describe("Message", () => {
         "PingRequest",
         "PresenceDelta",
         "PresenceDigest",
+        "PresenceList",
+        "PresenceListRequest",
         "PresencePull",
         "PresenceVersions",
         "Proof",

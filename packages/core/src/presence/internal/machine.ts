@@ -14,6 +14,14 @@
  *   PresencePull: the lists that are behind   ->
  *                                             <-   PresenceDelta: their newer slots
  * ```
+ *
+ * A pull needs a connection. So that not every member connects to a new node, the members first ask it in a datagram:
+ *
+ * ```text
+ * this node                                        new node
+ *   PresenceListRequest                       ->
+ *                                             <-   PresenceList: its whole list, if that fits into a datagram
+ * ```
  */
 import type { PeerSelection } from "../../broadcast/PeerSelection.ts"
 import { attempt, toUtf8, Writer } from "../../internal/bytes.ts"
@@ -160,9 +168,27 @@ export class PresenceMachine implements KernelMachine<Message> {
         return this.#context.send(address, { _tag: "PresenceVersions", counts: this.#packCounts() })
       case "PresenceVersions":
         return this.#compare(member!, message.counts)
+      case "PresenceListRequest":
+        return this.#sendOwnList(member!, message.listId)
+      case "PresenceList":
+        return this.pulls.receiveList(member!, message)
       default:
         return this.#context.drop("Unexpected")
     }
+  }
+
+  /** Sends this node's list in a datagram, or else tells the peer that the list does not fit. */
+  #sendOwnList({ address }: Peer, listId: number): void {
+    const { own } = this.#options.table
+    // Ignore a request for the list of a former process with the name of this node.
+    if (listId !== own.id) return
+    const room = this.#context.maxDatagramSize - 2 * messageOverhead
+    const slots = own.after(0)
+    const { bytes, count } = packSlots(slots, room)
+    const isTooLarge = count < slots.length || bytes.length > room
+    if (isTooLarge) return this.#context.send(address, { _tag: "PresenceList", listId })
+    const part = { count: own.count, slots: bytes, hasMore: false }
+    this.#context.send(address, { _tag: "PresenceList", listId, part })
   }
 
   /**

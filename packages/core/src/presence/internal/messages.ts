@@ -52,6 +52,22 @@ const PresenceDelta = Schema.TaggedStruct("PresenceDelta", {
   isSynced: Schema.Boolean.pipe(fieldId(2))
 })
 
-export const Message = Schema.Union([PresenceDigest, PresenceVersions, PresencePull, PresenceDelta])
+/** Asks an owner for its whole list, in a datagram. */
+const PresenceListRequest = Schema.TaggedStruct("PresenceListRequest", { listId: Whole.pipe(fieldId(1)) })
+
+/** The whole list of the sender. `part` is absent if the list does not fit into a datagram. */
+export const PresenceList = Schema.TaggedStruct("PresenceList", {
+  listId: Whole.pipe(fieldId(1)),
+  part: Schema.optionalKey(Part).pipe(fieldId(2))
+})
+
+export const Message = Schema.Union([
+  PresenceDigest,
+  PresenceVersions,
+  PresencePull,
+  PresenceDelta,
+  PresenceListRequest,
+  PresenceList
+])
 
 export type Message = typeof Message.Type

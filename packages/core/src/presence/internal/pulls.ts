@@ -22,7 +22,7 @@
 import type { KernelContext } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { List } from "./list.ts"
-import { maxLists, maxNumber, type Message, type Part } from "./messages.ts"
+import { maxLists, maxNumber, type Message, type Part, type PresenceList } from "./messages.ts"
 import { unpackSlots } from "./slot.ts"
 import type { PresenceTable } from "./table.ts"
 
@@ -123,7 +123,7 @@ export class Pulls {
   /** Ends the finished pulls, and sends the requests that are due. */
   advance(): void {
     const { added, lists } = this.#table
-    for (const list of added) this.add(list, list.owner, 0, 0)
+    for (const list of added) this.#addNew(list)
     added.clear()
     for (const { count, list } of this.#pulls.values()) {
       const isDropped = lists.get(list.owner) !== list
@@ -151,6 +151,29 @@ export class Pulls {
       this.#hasTimer = false
       this.advance()
     })
+  }
+
+  /**
+   * Starts to load the list of a new owner. The node first asks the owner in a datagram, because all members would
+   * otherwise connect to that owner. The pull begins only if no answer has brought the list after `hedgeDelay`.
+   *
+   * A node that is new itself pulls at once, because one peer can give it all lists.
+   */
+  #addNew(list: List): void {
+    const owner = this.#context.members.get(list.owner)
+    if (owner === undefined || !this.#table.isSynced) return this.add(list, list.owner, 0, 0)
+    this.add(list, list.owner, 0, hedgeDelay)
+    this.#context.send(owner.address, { _tag: "PresenceListRequest", listId: list.id })
+  }
+
+  /** Handles the answer to `PresenceListRequest`. If the list has not fitted into it, the pull begins at once. */
+  receiveList(owner: Peer, { listId, part }: typeof PresenceList.Type): void {
+    const list = this.#table.lists.get(owner.id)
+    const pull = list?.id === listId ? this.#pulls.get(list) : undefined
+    if (pull === undefined || pull.list.isLoaded) return
+    if (part !== undefined) this.#receive(owner, { pull, after: 0 }, part)
+    else if (pull.requests === 0) pull.dueAt = this.#context.now
+    this.advance()
   }
 
   #isRunning(pull: Pull): boolean {
