@@ -327,6 +327,15 @@ class Context implements ProtocolContext {
     return false
   }
 
+  /** An experiment has no send queue. */
+  hasSendRoom(): boolean {
+    return true
+  }
+
+  whenSendRoom(action: () => void): void {
+    this.setTimer(0, action)
+  }
+
   stream(): boolean {
     return false
   }

@@ -33,7 +33,9 @@ describe("the type of an operation lists only its own reasons", () => {
 
   it("topics", () => {
     type Service = Topic.Topic<string>
-    expectTypeOf<Reasons<Service["publish"]>>().toEqualTypeOf<Command | "InvalidPayload" | "PayloadTooLarge">()
+    expectTypeOf<Reasons<Service["publish"]>>().toEqualTypeOf<
+      Command | "InvalidPayload" | "PayloadTooLarge" | "PublishQueueFull"
+    >()
     expectTypeOf<Reasons<Service["messages"]>>().toEqualTypeOf<"GaveUp">()
     expectTypeOf<Reasons<Topic.Definition<never, string, Schema.String>["layer"]>>().toEqualTypeOf<
       "InvalidOption" | "TopicTaken"

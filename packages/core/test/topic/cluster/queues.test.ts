@@ -1,6 +1,6 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Effect, Logger } from "effect"
 import * as Gossip from "../../../src/Gossip.ts"
 import { agree, Feed, listen, publish } from "./helpers.ts"
 
@@ -39,6 +39,21 @@ it("never refuses a loop that awaits each call, even if one message exceeds the 
       assert.isTrue(yield* Effect.isSuccess(publish(sim, "n0", { count: 10, size: 60_000 })))
     })
   ))
+
+it("logs the loss of messages that do not fit into the store before the join", () => {
+  const lines: Array<unknown> = []
+  const protocol = Logger.layer([Logger.make(({ message }) => lines.push(message))])
+  const options = { nodes: 1, layer: Feed.layer, protocol, gossip: { broadcast: { maxRumors: 4 } } }
+  Simulation.runUnsafe(
+    options,
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.join("new")
+      yield* publish(sim, "new", { count: 10, size: 1000 })
+      yield* sim.advance("1 second")
+    })
+  )
+  assert.include(lines.join(), "dropped messages of topic Feed, because this node has not joined")
+})
 
 it("a burst does not overflow the send queue", () =>
   Simulation.runUnsafe(
