@@ -123,9 +123,15 @@ export class Outages {
     const nodes = this.#isReachable.size + 1
     let earliest = Math.max(lastContact, now - this.#options.maxDetectionTime(nodes))
     // Both limits fail after a pause: the process has detected nothing meanwhile, and then reads old datagrams.
+    this.#noticePause(now)
     if (earliest < this.#lastPause.to + checkInterval) earliest = Math.min(earliest, this.#lastPause.from)
     this.#losses.set(id, { earliest, noticedAt: now, state: "Lost" })
     this.#lastLossAt = now
+  }
+
+  /** Records a pause of this process if a check is overdue. */
+  #noticePause(now: number): void {
+    if (now - this.#lastCheckAt > 2 * checkInterval) this.#lastPause = { from: this.#lastCheckAt, to: now }
   }
 
   /** Handles a member that answers again, or whose leave this node has learned of. */
@@ -174,7 +180,7 @@ export class Outages {
    * @param hasMembers whether the node has any member that is not dead
    */
   check(now: number, lastContact: number, hasMembers: boolean): number | undefined {
-    if (now - this.#lastCheckAt > 2 * checkInterval) this.#lastPause = { from: this.#lastCheckAt, to: now }
+    this.#noticePause(now)
     this.#lastCheckAt = now
     if (!this.#expectedContact) this.#endSilence(now)
     this.#expectedContact = hasMembers || this.#wasLastDepartureDeath

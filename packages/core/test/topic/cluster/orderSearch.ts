@@ -100,7 +100,8 @@ const endProcess = Effect.fnUntraced(function*(sim: Simulation.Simulation, name:
 })
 
 const outage = Effect.gen(function*() {
-  const size = yield* Random.nextIntBetween(3, 12)
+  // Prefer small clusters, because they are cheaper.
+  const size = yield* Random.nextIntBetween(3, yield* pick([5, 12]))
   const nodes = namesOf(size)
   const detector = yield* pick(detectors)
   // A short retention makes a run cheap. But with Heartbeat, a split must last 40 s until members are suspected.
