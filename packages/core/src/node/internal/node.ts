@@ -155,7 +155,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   yield* Effect.addFinalizer(() => Effect.sync(() => counters.remove()))
 
   const dispatcher = yield* Effect.withFiber((fiber) => Effect.succeed(fiber.currentDispatcher))
-  const mailbox = new Mailbox(options.mailboxCapacity, dispatcher, () => outgoing.hasRoom)
+  const hasSendRoom = (): boolean => outgoing.hasRoom(link.unflushed)
+  const mailbox = new Mailbox(options.mailboxCapacity, dispatcher, hasSendRoom)
   const logs = yield* Queue.bounded<LogLine>(logCapacity)
   const failed = yield* Deferred.make<never, GossipError<Ended>>()
   let requests: Array<Request> = []
@@ -226,6 +227,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     counters,
     callbacks: {
       send: (to, datagram) => outgoing.send(to, datagram),
+      hasSendRoom,
+      whenSendRoom: (callback) => mailbox.command({ _tag: "Callback", callback }),
       sendFrame: (target, frame) => network.sendFrame(target, frame),
       streamTo: (target, opening) => network.streamTo(target, opening),
       isHeardSince: (member, time) => connections.isHeardSince(member, time),
@@ -310,12 +313,15 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const attach = makeAttach(actor, mailbox, now, () => ended)
   const self = { id: options.id, address: transport.address }
+  let maxDetectionTime: Kernel["maxDetectionTime"] | undefined
   return Kernel.of({
     ...self,
     members: link.members,
     attach: (protocol, options) => attach(protocol, options),
     ...MemberConnections.make(self, link.members, connections),
     announce: announcements.announce,
+    timeSinceContact: (id) => now() - link.lastContact(id),
+    maxDetectionTime: (nodes) => maxDetectionTime?.(nodes) ?? 0,
     queryNodeInfo: (address) => queryNodeInfo(connections, address),
     status,
     warn,
@@ -325,7 +331,11 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     drop: (reason) => counters.drop(reason),
     failure: Deferred.await(failed),
     directory: {
-      attach: (protocol, options) => attach(protocol, options, true),
+      attach: (protocol, options) =>
+        Effect.suspend(() => {
+          maxDetectionTime = protocol.maxDetectionTime
+          return attach(protocol, options, true)
+        }),
       update: (change) => {
         actor.updateMember(change)
         if (change.status === "Dead") connections.disconnect(change)

@@ -27,6 +27,8 @@ export interface Options extends Limits {
    * current step began is not enough, because a subscriber can have started after that time.
    */
   readonly now: () => number
+  /** Returns the longest time until this node suspects a failed member, in milliseconds, for a cluster of this size. */
+  readonly maxDetectionTime: (nodes: number) => number
   /** How long a node waits for gossip to bring a missing batch before it asks the publisher, in milliseconds. */
   readonly nackDelay: number
   /**
@@ -64,5 +66,6 @@ export interface Subscription {
  * - `Missing`: the numbers of a publisher show that batches are missing.
  * - `Outage`: the node was out of reach for longer than peers keep their rumors. `outages.ts` detects this.
  * - `Defect`: the node has had a defect, which may have destroyed a batch.
+ * - `Dropped`: a batch has caused a defect here or at its publisher, and a loss marker has replaced its messages.
  */
-export type GapCause = "Missing" | "Outage" | "Defect"
+export type GapCause = "Missing" | "Outage" | "Defect" | "Dropped"
