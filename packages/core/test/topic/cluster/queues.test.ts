@@ -45,7 +45,7 @@ it("logs the loss of messages that do not fit into the store before the join", (
   const protocol = Logger.layer([Logger.make(({ message }) => lines.push(message))])
   const options = { nodes: 1, layer: Feed.layer, protocol, gossip: { broadcast: { maxRumors: 4 } } }
   Simulation.runUnsafe(
-    options,
+    { ...options, minimumLogLevel: "Warn" },
     Effect.fnUntraced(function*(sim) {
       yield* sim.join("new")
       yield* publish(sim, "new", { count: 10, size: 1000 })
