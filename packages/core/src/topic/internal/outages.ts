@@ -15,8 +15,11 @@
  *   all others.
  *
  * The node does not know exactly when a member became unreachable. It was between the last message from the member and
- * the suspicion. So any two members form a split if these periods overlap. For example, A was last heard at 10 s and
- * suspected at 14 s. If B was last heard at 12 s, one partition may hide both. If B was heard at 15 s, it cannot.
+ * its death. So any two members form a split if these periods overlap. For example, A was last heard at 10 s and
+ * declared dead at 18 s. If B was last heard at 12 s, one partition may hide both. If B was heard at 19 s, it cannot.
+ *
+ * A suspicion does not end this period, because other nodes may still reach the member, and pass on its messages. For
+ * example, `ClusterBus` suspects a member for as long as the one link to that member is down.
  *
  * The subscribers get a gap at two moments. The first is when the outage has lasted for the retention, because the
  * outage may never end. The second is when the outage ends, because a subscriber typically reacts to a gap by reading
@@ -46,9 +49,11 @@ const maxCatchUpTime = 5000
 /** Maximum number of unreachable members that the node remembers. */
 const maxLosses = 256
 
-/** A member that is suspected or dead. It has become unreachable between `earliest` and `noticedAt`. */
+/** A member that is suspected or dead. It has become unreachable between `earliest` and `latest`. */
 interface Loss {
   readonly earliest: number
+  /** The time at which the member was declared dead, or `Infinity` while it is only suspected. */
+  latest: number
   readonly noticedAt: number
   /**
    * - `Lost` becomes `Split` when this member and another one have been unreachable together for too long.
@@ -57,7 +62,7 @@ interface Loss {
   state: "Lost" | "Split" | "Replaced"
 }
 
-const areSimultaneous = (a: Loss, b: Loss): boolean => a.earliest <= b.noticedAt && b.earliest <= a.noticedAt
+const areSimultaneous = (a: Loss, b: Loss): boolean => a.earliest <= b.latest && b.earliest <= a.latest
 
 /**
  * All times are in milliseconds, on the clock of `Rumor.localPublishTime`. That clock also counts the time of a
@@ -114,6 +119,7 @@ export class Outages {
     if (status === "Forgotten") return
     if (status === "Left" || isReachable) this.#onReturn(id, now)
     else if (wasReachable === true) this.#onLoss(id, now, lastContact)
+    if (status === "Dead") this.#onDeath(id, now)
     if (isReachable && wasReachable === undefined) this.#onNewMember(now)
   }
 
@@ -125,8 +131,13 @@ export class Outages {
     // Both limits fail after a pause: the process has detected nothing meanwhile, and then reads old datagrams.
     this.#noticePause(now)
     if (earliest < this.#lastPause.to + checkInterval) earliest = Math.min(earliest, this.#lastPause.from)
-    this.#losses.set(id, { earliest, noticedAt: now, state: "Lost" })
+    this.#losses.set(id, { earliest, latest: Infinity, noticedAt: now, state: "Lost" })
     this.#lastLossAt = now
+  }
+
+  #onDeath(id: string, now: number): void {
+    const loss = this.#losses.get(id)
+    if (loss?.latest === Infinity) loss.latest = now
   }
 
   /** Records a pause of this process if a check is overdue. */
@@ -188,8 +199,8 @@ export class Outages {
     const isSplitGapDue = this.checkSplits(now)
     if (!isSilenceGapDue && !isSplitGapDue) return undefined
     this.#lastGapAt = now
-    // A young subscriber needs no gap yet, because peers still store all its messages. But the outage may never end,
-    // so this gap must reach each subscriber that has started before the outage.
+    // A subscriber that is younger than the retention needs no gap yet, because peers still store all its messages. If
+    // it has started before the outage, it gets the gap anyway, because no second gap follows if the outage never ends.
     return Math.max(now - this.#options.retention + maxCatchUpTime, this.#lastLossAt)
   }
 

@@ -110,6 +110,20 @@ describe("after an outage that is longer than the retention, a subscriber gets a
       })
   )
 
+  for (const nodes of [4, 5]) {
+    it.simulation(
+      `if a missing link has made ClusterBus suspect the publisher long before a split of ${nodes} nodes`,
+      { ...options, nodes, protocol: ClusterBus.layer() },
+      (sim) =>
+        Effect.gen(function*() {
+          const heard = yield* publishDuring(sim, Fault.partition(["n0"], ["n3"]))
+          yield* Effect.all([sim.advance("40 seconds"), sim.partition(["n0", "n1"]), publish(sim, "n0")])
+          yield* Effect.all([sim.stop("n0"), sim.advance("70 seconds")])
+          yield* healAndExpectGap(sim, heard)
+        })
+    )
+  }
+
   it.simulation("if a split begins while its process is paused", options, (sim) =>
     Effect.gen(function*() {
       const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "40 seconds" }))
@@ -149,12 +163,16 @@ describe("after an outage that is longer than the retention, a subscriber gets a
   }
 })
 
-it.simulation("a node that stops during a short outage hands off its messages afterwards", options, (sim) =>
-  Effect.gen(function*() {
-    const heard = yield* publishDuring(sim, Fault.partition(["n0"], { for: "17 seconds" }))
-    yield* Effect.all([sim.stop("n0"), sim.advance("10 seconds")])
-    assert.deepInclude(heard, { messages: 1, gaps: 0 })
-  }))
+it.simulation(
+  "a node that stops during a short outage hands off its messages afterwards",
+  options,
+  (sim) =>
+    Effect.gen(function*() {
+      const heard = yield* publishDuring(sim, Fault.partition(["n0"], { for: "17 seconds" }))
+      yield* Effect.all([sim.stop("n0"), sim.advance("10 seconds")])
+      assert.deepInclude(heard, { messages: 1, gaps: 0 })
+    })
+)
 
 describe("a subscriber gets no gap", () => {
   const expectNoGap = (title: string, nodes: number, scenario: (sim: Sim) => Step) =>
