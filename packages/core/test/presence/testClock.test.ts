@@ -23,3 +23,12 @@ it.effect("a new node syncs its presence and closes without an advance of TestCl
       assert.deepStrictEqual(yield* (yield* start(number)).entries, [{ owner: "n1", key: "ada", value: 1 }])
     }
   }).pipe(Effect.scoped, Effect.provide(MemoryTransport.layerNetwork)))
+
+it.effect("the seed gets the list of a new node without an advance of TestClock", () =>
+  Effect.gen(function*() {
+    const seed = yield* start(1)
+    const newNode = yield* start(2)
+    yield* newNode.track("ada", 1)
+    yield* Effect.repeat(Effect.yieldNow, { times: 500 })
+    assert.deepStrictEqual(yield* seed.entries, [{ owner: "n2", key: "ada", value: 1 }])
+  }).pipe(Effect.scoped, Effect.provide(MemoryTransport.layerNetwork)))

@@ -45,6 +45,9 @@ const maxAsked = 4
  */
 const hedgeDelay = 500
 
+/** In a cluster of up to this many nodes, each member may connect to a new node to get its list. */
+const smallClusterSize = 8
+
 /** If a list exceeds the memory limit, the node waits this many milliseconds before it requests the list again. */
 const fullPause = 60_000
 
@@ -157,11 +160,15 @@ export class Pulls {
    * Starts to load the list of a new owner. The node first asks the owner in a datagram, because all members would
    * otherwise connect to that owner. The pull begins only if no answer has brought the list after `hedgeDelay`.
    *
-   * A node that is new itself pulls at once, because one peer can give it all lists.
+   * A node that is new itself pulls at once, because one peer can give it all lists. So does a node of a small cluster,
+   * where a datagram would save few connections. The owner ignores datagrams until it knows their sender, so its seed
+   * often has to wait for `hedgeDelay`.
    */
   #addNew(list: List): void {
-    const owner = this.#context.members.get(list.owner)
-    if (owner === undefined || !this.#table.isSynced) return this.add(list, list.owner, 0, 0)
+    const { members } = this.#context
+    const owner = members.get(list.owner)
+    const pullsAtOnce = !this.#table.isSynced || members.size < smallClusterSize
+    if (owner === undefined || pullsAtOnce) return this.add(list, list.owner, 0, 0)
     this.add(list, list.owner, 0, hedgeDelay)
     this.#context.send(owner.address, { _tag: "PresenceListRequest", listId: list.id })
   }
