@@ -120,7 +120,8 @@ export const findExcuse = (history: History, loss: Loss, retention: number): str
   if (canHandOff) return undefined
 
   const hasSingleMemberBehind = ({ fault, from }: typeof outages[number]) =>
-    [...viewOf(history, process, from).reachable].filter((member) => canSeparate(fault, member, process.node)).length < 2
+    [...viewOf(history, process, from).reachable].filter((member) => canSeparate(fault, member, process.node)).length <
+    2
   if (outages.some(hasSingleMemberBehind)) return "a single member is cut off"
   const isUnnoticed = outages.some(({ fault, to }) =>
     [...viewOf(history, process, to).lost].filter((member) => canSeparate(fault, member, process.node)).length < 2

@@ -2,7 +2,8 @@ import { assert, it } from "@effect/vitest"
 import { bugs, find } from "./orderBugs.ts"
 import { search } from "./orderSearch.ts"
 
-it.each([0, 1, 2])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
+// These seeds give harsh faults with floods, brief faults, and a stop during an outage.
+it.each([1, 8, 11])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
   assert.isUndefined(search(seed))
 })
 

@@ -99,33 +99,61 @@ const endProcess = Effect.fnUntraced(function*(sim: Simulation.Simulation, name:
   yield* Effect.flatten(pick([Effect.void, sim.start(name), sim.join(`${name}-new`)]))
 })
 
-const outage = Effect.gen(function*() {
-  // Prefer small clusters, because they are cheaper.
-  const size = yield* Random.nextIntBetween(3, yield* pick([5, 12]))
+type Range = readonly [min: number, max: number]
+
+/** The choices for one outage. The times are in milliseconds. */
+interface Shape {
+  readonly nodes: Range
+  readonly cutOff: Range
+  readonly length: Range
+  readonly retention: number
+  readonly detectors: typeof detectors
+  /** The probability that an unrelated node crashes just before the outage, and restarts. */
+  readonly earlierCrash: number
+}
+
+/** The first shape allows any outage. The others aim at hard situations, which the first one produces too rarely. */
+const shapes: ReadonlyArray<Shape> = [
+  { nodes: [3, 12], cutOff: [1, 11], length: [1000, 50_000], retention: 20_000, detectors, earlierCrash: 0.3 },
+  // a node is alone, often for too short a time to suspect anybody
+  { nodes: [3, 4], cutOff: [1, 1], length: [8000, 20_000], retention: 10_000, detectors, earlierCrash: 0 },
+  // the network returns while a node stops
+  { nodes: [3, 5], cutOff: [1, 2], length: [1000, 18_000], retention: 60_000, detectors, earlierCrash: 0.3 },
+  // a slow detector, and a split that is only just longer than the retention
+  {
+    nodes: [4, 5],
+    cutOff: [2, 2],
+    length: [60_000, 63_000],
+    retention: 60_000,
+    detectors: [Heartbeat],
+    earlierCrash: 0
+  },
+  // the smallest split follows a crash, among members that rarely talk to each other
+  { nodes: [6, 12], cutOff: [2, 2], length: [25_000, 30_000], retention: 25_000, detectors: [Swim], earlierCrash: 1 }
+]
+
+const outage = Effect.fnUntraced(function*(shape: Shape): Effect.fn.Return<Scenario> {
+  const { retention } = shape
+  const size = yield* Random.nextIntBetween(...shape.nodes)
   const nodes = namesOf(size)
-  const detector = yield* pick(detectors)
-  // A short retention makes a run cheap. But with Heartbeat, a split must last 40 s until members are suspected.
-  const retention = detector === Heartbeat ? 45_000 : 25_000
-  // An outage that ends just after the retention is the hardest to notice, so a third of the runs have one.
-  const length = yield* Effect.flatten(pick([
-    Random.nextIntBetween(1000, 25_000),
-    Random.nextIntBetween(retention, retention + 4000),
-    Random.nextIntBetween(retention / 2, retention * 2.5)
-  ]))
+  const detector = yield* pick(shape.detectors)
+  const length = yield* Random.nextIntBetween(...shape.length)
   const shuffled = yield* Random.shuffle(nodes)
-  const cutOff = shuffled.slice(0, yield* pick([1, 2, 2, yield* Random.nextIntBetween(1, size - 1)]))
-  const isPause = cutOff.length === 1 && (yield* Random.next) < 0.3
+  const cutOff = shuffled.slice(0, yield* Random.nextIntBetween(shape.cutOff[0], Math.min(shape.cutOff[1], size - 1)))
+  const isPause = cutOff.length === 1 && (yield* Random.next) < 0.15
   const fault = isPause ? Fault.pause(cutOff[0]!, { for: length }) : Fault.partition(cutOff, { for: length })
-  // One publisher on each side ends during the outage, and sometimes further ones. A bystander crashes just before.
-  const publishers = isPause ? [shuffled.at(-1)!] : [shuffled[0]!, shuffled.at(-1)!]
+  // A publisher ends during the outage, on one side or on both. Sometimes further ones end too.
+  const inside = shuffled[0]!
+  const outside = shuffled.at(-1)!
+  const publishers = isPause ? [outside] : yield* pick([[inside], [outside], [inside, outside]])
   const others = shuffled.slice(1, -1)
-  const bystander = size > 3 && (yield* Random.nextBoolean) ? others.pop() : undefined
+  const bystander = size > 3 && (yield* Random.next) < shape.earlierCrash ? others.pop() : undefined
   publishers.push(...others.slice(0, Math.min(others.length - 1, yield* pick([0, 0, 0, 1, 3]))))
 
   const run: Scenario["run"] = Effect.fnUntraced(function*(sim, history) {
     yield* sim.advance("6 seconds")
     if (bystander !== undefined) {
-      yield* sim.inject(Fault.crash(bystander, { for: yield* Random.nextIntBetween(5000, 25_000) }))
+      yield* sim.inject(Fault.crash(bystander, { for: yield* Random.nextIntBetween(8000, 20_000) }))
       yield* pause(6000)
     }
     yield* sim.inject(fault)
@@ -209,7 +237,9 @@ const check = (history: History, { faults, retention }: Scenario, slack: number,
 
 /** Runs one seed, and adds its counts to `totals`. Returns the description of a failure, or `undefined`. */
 export const search = (seed: number, hasZones = false, totals: Counts = {}): string | undefined => {
-  const choice: Effect.Effect<Scenario> = hasZones || seed % 7 < 2 ? mixedFaults(seed, hasZones) : outage
+  // two of seven seeds have no shape, and get mixed faults
+  const shape = hasZones ? undefined : shapes[seed % 7 - 2]
+  const choice = shape === undefined ? mixedFaults(seed, hasZones) : outage(shape)
   const scenario = Effect.runSync(Random.withSeed(choice, seed))
   const { detector, faults, nodes, retention, seeds, traffic } = scenario
   const protocols = hasZones ? zonedStrategies : allStrategies
@@ -230,34 +260,37 @@ export const search = (seed: number, hasZones = false, totals: Counts = {}): str
     }),
     protocol: () => Layer.mergeAll(detector.layer(), protocols[seed % protocols.length]!),
     layer: ({ name }) => history.layer(name),
-    program: Effect.fnUntraced(function*(sim: Simulation.Simulation) {
-      history.now = sim.now
-      yield* sim.observe((event) => history.record(event))
-      const slack = slackOf(sim.pending())
-      yield* scenario.run(sim, history)
-      yield* sim.until(Effect.sync(() => sim.quietFor() > 0), { atMost: "10 minutes", every: "1 second" })
-      history.isOver = true
-      // To save time, the run ends as soon as each message or its gap has arrived.
-      const isComplete = Effect.sync(() => {
-        const { counts, loss } = check(history, scenario, slack, true)
-        return loss === undefined && Object.keys(counts).every((key) => key === "checked" || key === "gap")
-      })
-      yield* sim.advance("3 seconds")
-      yield* Effect.ignore(sim.until(isComplete, { atMost: "25 seconds", every: "2 seconds" }))
-      const isExcused = Effect.sync(() => check(history, scenario, slack, true).loss === undefined)
-      yield* Effect.ignore(sim.until(isExcused, { atMost: "1 minute", every: "5 seconds" }))
+    program: Effect.fnUntraced(
+      function*(sim: Simulation.Simulation) {
+        history.now = sim.now
+        yield* sim.observe((event) => history.record(event))
+        const slack = slackOf(sim.pending())
+        yield* scenario.run(sim, history)
+        yield* sim.until(Effect.sync(() => sim.quietFor() > 0), { atMost: "10 minutes", every: "1 second" })
+        history.isOver = true
+        // To save time, the run ends as soon as each message or its gap has arrived.
+        const isComplete = Effect.sync(() => {
+          const { counts, loss } = check(history, scenario, slack, true)
+          return loss === undefined && Object.keys(counts).every((key) => key === "checked" || key === "gap")
+        })
+        yield* sim.advance("3 seconds")
+        yield* Effect.ignore(sim.until(isComplete, { atMost: "25 seconds", every: "2 seconds" }))
+        const isExcused = Effect.sync(() => check(history, scenario, slack, true).loss === undefined)
+        yield* Effect.ignore(sim.until(isExcused, { atMost: "1 minute", every: "5 seconds" }))
 
-      const { counts, loss } = check(history, scenario, slack, yield* sim.isAgreed)
-      if (loss !== undefined) {
-        if (process.env.DBG) process.env.INFO = JSON.stringify({d:detectors.indexOf(detector),n:nodes.length,retention,ag:yield* sim.isAgreed,t:loss.publishedAt,since:loss.subscriber.since,gaps:loss.subscriber.log.flatMap(e=>"gapAt" in e?e.gapAt:[]),f:[...history.faults.values()].map(f=>[f.fault,f.from,f.to]),p:history.processes.filter(p=>p.from>0||p.to<Infinity).map(p=>[p.id,p.node,p.from,p.to,p.hasCrashed]),got:history.subscribers.filter(s=>s.channel==loss.subscriber.channel&&s.log.some(e=>e.process==loss.publisher.id&&e.index==loss.index)).map(s=>s.process.id),m:history.memberChanges.filter(e=>e.node==loss.subscriber.process.node&&e.at>1500).map(e=>e.member+e.change[0]+Math.round(e.at/1000)).join()},(k,v)=>typeof v=="number"&&v>100?Math.round(v/100)/10:v).replaceAll('"','')
-        assert.fail(`silent loss of message ${loss.index}: ${describe(loss.subscriber, loss.publisher)}`)
-      }
-      for (const [key, count] of Object.entries(counts)) totals[key] = (totals[key] ?? 0) + count
-    }, Effect.scoped, Effect.ensuring(Effect.sync(() => {
-      // after a failure, `explore` runs the seed again for its timeline
-      history = new History(traffic)
-      starts = 0
-    })))
+        const { counts, loss } = check(history, scenario, slack, yield* sim.isAgreed)
+        if (loss !== undefined) {
+          assert.fail(`silent loss of message ${loss.index}: ${describe(loss.subscriber, loss.publisher)}`)
+        }
+        for (const [key, count] of Object.entries(counts)) totals[key] = (totals[key] ?? 0) + count
+      },
+      Effect.scoped,
+      Effect.ensuring(Effect.sync(() => {
+        // after a failure, `explore` runs the seed again for its timeline
+        history = new History(traffic)
+        starts = 0
+      }))
+    )
   })
   return found._tag === "Held" ? undefined : Simulation.format(found)
 }

@@ -149,12 +149,16 @@ describe("after an outage that is longer than the retention, a subscriber gets a
   }
 })
 
-it.simulation("a node that stops during a short outage hands off its messages afterwards", options, (sim) =>
-  Effect.gen(function*() {
-    const heard = yield* publishDuring(sim, Fault.partition(["n0"], { for: "17 seconds" }))
-    yield* Effect.all([sim.stop("n0"), sim.advance("10 seconds")])
-    assert.deepInclude(heard, { messages: 1, gaps: 0 })
-  }))
+it.simulation(
+  "a node that stops during a short outage hands off its messages afterwards",
+  options,
+  (sim) =>
+    Effect.gen(function*() {
+      const heard = yield* publishDuring(sim, Fault.partition(["n0"], { for: "17 seconds" }))
+      yield* Effect.all([sim.stop("n0"), sim.advance("10 seconds")])
+      assert.deepInclude(heard, { messages: 1, gaps: 0 })
+    })
+)
 
 describe("a subscriber gets no gap", () => {
   const expectNoGap = (title: string, nodes: number, scenario: (sim: Sim) => Step) =>
