@@ -22,7 +22,7 @@
 import type { KernelContext } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { List } from "./list.ts"
-import { maxLists, maxNumber, type Message, type Part } from "./messages.ts"
+import { maxLists, maxNumber, type Message, type Part, type PresenceList } from "./messages.ts"
 import { unpackSlots } from "./slot.ts"
 import type { PresenceTable } from "./table.ts"
 
@@ -44,6 +44,9 @@ const maxAsked = 4
  * 500 ms for the first, 1000 ms for the second, and so on up to 2000 ms.
  */
 const hedgeDelay = 500
+
+/** In a cluster of up to this many nodes, each member may connect to a new node to get its list. */
+const smallClusterSize = 8
 
 /** If a list exceeds the memory limit, the node waits this many milliseconds before it requests the list again. */
 const fullPause = 60_000
@@ -123,7 +126,7 @@ export class Pulls {
   /** Ends the finished pulls, and sends the requests that are due. */
   advance(): void {
     const { added, lists } = this.#table
-    for (const list of added) this.add(list, list.owner, 0, 0)
+    for (const list of added) this.#addNew(list)
     added.clear()
     for (const { count, list } of this.#pulls.values()) {
       const isDropped = lists.get(list.owner) !== list
@@ -151,6 +154,33 @@ export class Pulls {
       this.#hasTimer = false
       this.advance()
     })
+  }
+
+  /**
+   * Starts to load the list of a new owner. The node first asks the owner in a datagram, because all members would
+   * otherwise connect to that owner. The pull begins only if no answer has brought the list after `hedgeDelay`.
+   *
+   * A node that is new itself pulls at once, because one peer can give it all lists. So does a node of a small cluster,
+   * where a datagram would save few connections. The owner ignores datagrams until it knows their sender, so its seed
+   * often has to wait for `hedgeDelay`.
+   */
+  #addNew(list: List): void {
+    const { members } = this.#context
+    const owner = members.get(list.owner)
+    const pullsAtOnce = !this.#table.isSynced || members.size < smallClusterSize
+    if (owner === undefined || pullsAtOnce) return this.add(list, list.owner, 0, 0)
+    this.add(list, list.owner, 0, hedgeDelay)
+    this.#context.send(owner.address, { _tag: "PresenceListRequest", listId: list.id })
+  }
+
+  /** Handles the answer to `PresenceListRequest`. If the list has not fitted into it, the pull begins at once. */
+  receiveList(owner: Peer, { listId, part }: typeof PresenceList.Type): void {
+    const list = this.#table.lists.get(owner.id)
+    const pull = list?.id === listId ? this.#pulls.get(list) : undefined
+    if (pull === undefined || pull.list.isLoaded) return
+    if (part !== undefined) this.#receive(owner, { pull, after: 0 }, part)
+    else if (pull.requests === 0) pull.dueAt = this.#context.now
+    this.advance()
   }
 
   #isRunning(pull: Pull): boolean {

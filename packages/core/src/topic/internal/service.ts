@@ -4,13 +4,20 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import { Broadcast, type Settings } from "../../broadcast/Broadcast.ts"
-import { type BroadcastError, fail, PayloadTooLarge, type TopicTaken } from "../../broadcast/errors.ts"
+import {
+  type BroadcastError,
+  fail,
+  PayloadTooLarge,
+  PublishQueueFull,
+  type TopicTaken
+} from "../../broadcast/errors.ts"
 import * as Rumors from "../../broadcast/service.ts"
 import type { Strategy } from "../../broadcast/Strategy.ts"
 import { Reader } from "../../internal/bytes.ts"
 import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
 import { secretBytes } from "../../internal/secretBytes.ts"
 import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import { Kernel } from "../../node/kernel.ts"
 import type { LocalNode } from "../../node/LocalNode.ts"
 import { maxHeaderSize } from "./batch.ts"
 import type { Subscription } from "./environment.ts"
@@ -22,7 +29,7 @@ export interface Topics {
   readonly publish: (
     topic: string,
     message: Uint8Array
-  ) => Effect.Effect<void, BroadcastError<PayloadTooLarge> | GossipError<Ended | Broken>>
+  ) => Effect.Effect<void, BroadcastError<PayloadTooLarge | PublishQueueFull> | GossipError<Ended | Broken>>
 
   /** Delivers the batches of a topic until the scope closes. The node publishes on this topic with `strategy`. */
   readonly subscribe: (
@@ -52,6 +59,7 @@ export const BroadcastWithTopics = Broadcast as unknown as Context.Service<Broad
 const minNackDelay = 100
 
 const make = Effect.fnUntraced(function*(settings: Settings) {
+  const { maxDetectionTime } = yield* Kernel
   const session = new Reader(yield* secretBytes(4)).uint32()
   const subscriptions = new Map<string, Subscription>()
   // Send no nacks (requests for missing batches) if anti-entropy is off, because such an application wants no repairs
@@ -66,6 +74,7 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
         session,
         subscriptions,
         now,
+        maxDetectionTime,
         hasAntiEntropy,
         nackDelay: Math.max(minNackDelay, settings.antiEntropy.settling / 2),
         sendsNacks: hasAntiEntropy && broadcastOptions.pacing?.asksPublishers !== false
@@ -77,8 +86,15 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
     const { broadcast, outbox } = attached.machine()
     const limit = Math.max(0, broadcast.maxPayloadSize(topic) - maxHeaderSize)
     if (message.length > limit) return fail(new PayloadTooLarge({ size: message.length, limit }))
+    const { maxQueuedBytes } = settings
+    if (!outbox.canEnqueue(topic, message, maxQueuedBytes)) {
+      return fail(new PublishQueueFull({ topic, limit: maxQueuedBytes }))
+    }
     const isBatchFull = outbox.openBatches.has(topic) && !outbox.hasWaiting(topic)
-    const submission = { topic, message }
+    // Copy the message if the queue is long. It is a view of the encoder's buffer, and would otherwise keep the refused
+    // messages in that buffer in memory.
+    const isQueueLong = 2 * outbox.queuedBytes > maxQueuedBytes
+    const submission = { topic, message: isQueueLong ? message.slice() : message }
     outbox.enqueue(submission)
     const accepted = attached.run<void>((machine, complete) => machine.publish(submission, complete))
     return Effect.ensuring(
