@@ -74,7 +74,7 @@ export class Outages {
    * be the one that is cut off, so silence counts as an outage.
    */
   #wasLastDepartureDeath = false
-  /** Whether the node had any reason to expect a message at the last check. */
+  /** Whether the node has any reason to expect a message. */
   #expectedContact = false
   /**
    * The times of the last two contacts that `check` has seen. A silence counts from the earlier one, because a single
@@ -109,6 +109,13 @@ export class Outages {
     // ignore a departed member that this node has never seen alive
     if (wasReachable !== undefined && (status === "Dead" || status === "Left")) {
       this.#wasLastDepartureDeath = status === "Dead"
+    }
+
+    // Expect messages from the first member on, because the process may be paused before the next check.
+    const hasChecked = this.#lastCheckAt !== Infinity
+    if (isReachable && hasChecked && !this.#expectedContact) {
+      this.#endSilence(now)
+      this.#expectedContact = true
     }
 
     if (status === "Forgotten") return

@@ -1,5 +1,6 @@
 /** Run with `pnpm test:scale orderSearch`. */
 import { afterAll, assert, it } from "@effect/vitest"
+import { Console, Effect } from "effect"
 import { bugs, find } from "./orderBugs.ts"
 import { type Counts, search } from "./orderSearch.ts"
 
@@ -8,9 +9,7 @@ const seeds = Array.from({ length: 500 }, (_, seed) => seed)
 const counts: Counts = {}
 
 // Shows how many deliveries were checked, and how often each documented loss has served as an excuse.
-afterAll(() => {
-  process.stdout.write(`${JSON.stringify(counts, undefined, 2)}\n`)
-})
+afterAll(() => Effect.runSync(Console.log(counts)))
 
 it.each(seeds)(
   "no message is reordered, repeated or silently lost, with seed %i",

@@ -219,7 +219,10 @@ const check = (history: History, { faults, retention }: Scenario, slack: number,
     if (isFirst && publishedAt <= subscriber.since + slack) return "a clock runs too fast"
     // A later message reveals each loss, and so does a publisher that is within reach.
     const isRevealed = got.some((other) => other > index) || (isAgreed && publisher.to === Infinity)
-    return isRevealed ? undefined : findExcuse(history, loss, retention)
+    if (isRevealed) return undefined
+    // The gap for an outage has no exact place, because some of the earlier messages can still arrive after it.
+    const hasGap = subscriber.log.some((entry) => "gapAt" in entry && entry.gapAt >= publishedAt)
+    return hasGap ? "gap" : findExcuse(history, loss, retention)
   }
   for (const subscriber of history.subscribers) {
     // after brief faults, a gap excuses no loss

@@ -117,6 +117,13 @@ describe("after an outage that is longer than the retention, a subscriber gets a
       assert.strictEqual(heard.gaps, 1)
     }))
 
+  it.simulation("if its process was paused right after its join", options, (sim) =>
+    Effect.gen(function*() {
+      const heard = yield* listen(sim, "n3")
+      yield* Effect.all([sim.advance(500), sim.inject(Fault.pause("n3", { for: "70 seconds" })), sim.advance(75_000)])
+      assert.isAbove(heard.gaps, 0)
+    }))
+
   it.simulation("if its process was paused", options, (sim) =>
     Effect.gen(function*() {
       const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "100 seconds" }))
