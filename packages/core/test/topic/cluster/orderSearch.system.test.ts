@@ -2,8 +2,8 @@ import { assert, it } from "@effect/vitest"
 import { bugs, find } from "./orderBugs.ts"
 import { search } from "./orderSearch.ts"
 
-// These seeds give harsh faults with floods, brief faults, and a stop during an outage.
-it.each([1, 8, 11])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
+// These seeds give brief faults, and a stop during an outage. The run between zones has harsh faults.
+it.each([8, 11])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
   assert.isUndefined(search(seed))
 })
 
