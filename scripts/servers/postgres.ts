@@ -35,7 +35,8 @@ const serve = Effect.fnUntraced(
     const control = (...args: ReadonlyArray<string>) =>
       Effect.provide(run(...asUser(`${bin}/pg_ctl`, [...args, "--wait", "-D", data])), NodeServices.layer)
     const crash = control("stop", "-m", "immediate")
-    yield* Effect.acquireRelease(control("start", "-o", options, "-l", `${folder}/log`), () => Effect.ignore(crash))
+    const launch = control("start", "-o", options, "-l", `${folder}/log`)
+    yield* Effect.acquireRelease(launch, () => Effect.ignore(crash))
     const url = (database: string, at = port) => `postgres://bench@127.0.0.1:${at}/${database}`
     const psql = (sql: string, at = port) =>
       run(`${bin}/psql`, [url("postgres", at), "--tuples-only", "--no-align", "--command", sql]).pipe(
@@ -58,6 +59,8 @@ const serve = Effect.fnUntraced(
       psql,
       /** Stops the server without a checkpoint. */
       crash,
+      /** Starts the server again after `crash`, with the same data and port. */
+      restart: launch,
       /** Makes a standby the primary. */
       promote: control("promote"),
       /** Creates an empty database, and returns its URL. */

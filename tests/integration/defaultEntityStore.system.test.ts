@@ -80,7 +80,7 @@ describe("the default store", { timeout: 30_000 }, () => {
       }))
   }
 
-  it.live("exists only with local discovery", () =>
+  it.live("exists only with local discovery or a database URL", () =>
     Effect.gen(function*() {
       const Node = NodeGossip.layer({ discovery: "seeds", host: "127.0.0.1", port: 0, socket: false })
       const App = visits.layer.pipe(

@@ -191,8 +191,8 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
   /**
    * Hosts the entity. `build` runs each time that an entity is loaded from the store.
    *
-   * Give an `EntityStore` to this layer with `Layer.provide`. With local discovery, the default is a SQLite file. Anywhere
-   * else, a missing store fails the start with `InvalidOption`.
+   * By default, the entity is stored in the database of `GOSSIP_DATABASE_URL`, or in a SQLite file with local discovery.
+   * Without either, give an `EntityStore` to this layer with `Layer.provide`, or the start fails with `InvalidOption`.
    *
    * Fails with `InvalidOption` if an option is invalid, or if an RPC is `Persisted`, `WithTransaction` or `Dynamic`. A
    * defect in a handler fails only its own call. A handler must not return a `Deferred`.

@@ -6,8 +6,9 @@
  * Provide one of these layers to the layer of a `DurableEntity`. All runners must use the same database. Applications
  * do not call the operations. Read their contracts only if you write a store of your own.
  *
- * With local discovery, the default is a SQLite file that the processes of the cluster share. A process logs its path.
- * Anywhere else, a durable entity without a store fails at the start with `InvalidOption`. The start also fails if an
+ * The default store is the database of the node's option `databaseUrl` (`GOSSIP_DATABASE_URL`). With local discovery, it
+ * is a SQLite file that the processes of the cluster share. A process logs the name of the table or the file.
+ * Without either, a durable entity without a store fails at the start with `InvalidOption`. The start also fails if an
  * application builds one of these layers, but does not give it to all durable entities.
  *
  * **Details**

@@ -130,14 +130,16 @@ export interface Options<
    */
   readonly leaseStore?: L
   /**
-   * The database for leases and discovery, such as `postgres://shop:secret@db.internal/shop?sslmode=require`. The node
-   * opens its own connections, so the application provides no `SqlClient`. Default: none.
+   * The database for discovery, leases and durable entities, such as
+   * `postgres://shop:secret@db.internal/shop?sslmode=require`. The node opens its own connections, so the application
+   * provides no `SqlClient`. Default: none.
    *
    * - A `postgres://` or `postgresql://` URL needs the package `@effect/sql-pg`, which you install yourself.
    * - `sqlite:leases.db` or `file:leases.db` names a SQLite file. The node must then bind a loopback `host`.
    *
-   * With seeds or your own `Discovery`, only `Lease.layer` needs the database, so a program without leases starts even
-   * if the server is down. If the node needs the database and cannot connect, the start fails with `LeaseStoreFailed`.
+   * With seeds or your own `Discovery`, only leases and durable entities need the database, so a program without them
+   * starts even if the server is down. If the node needs the database and cannot connect, the start fails with
+   * `LeaseStoreFailed`.
    *
    * The start fails with `InvalidOption` if another setting also chooses the store: a provided `SqlClient` or
    * `LeaseStore`, the discovery `local` or `kubernetes`, or the lease store `kubernetes`.

@@ -1,5 +1,6 @@
 /**
- * Makes the SQL client for the option `databaseUrl`. Only the node uses this client, for its leases and its discovery.
+ * Makes the SQL client for the option `databaseUrl`. Discovery, leases and durable entities share this client. In
+ * PostgreSQL, the lease store reserves one connection, so that busy entities cannot delay the renewal of a lease.
  *
  * The URL contains a password, so no message of this module quotes the URL.
  */

@@ -15,9 +15,8 @@ class Choices extends Context.Service<Choices, Set<Choice>>()("@effect-gossip/cl
 /** Effect builds this layer only once, so all stores of an application record their choice in the same set. */
 const layerChoices = Layer.sync(Choices, () => new Set<Choice>())
 
-const problem =
-  "the application has a layer of EntityStore, but a durable entity does not get it, and would use a local "
-  + "file. Give the store to the layers of all durable entities with Layer.provide"
+const problem = "the application has a layer of EntityStore, but a durable entity does not get it, and would use the "
+  + "default store. Give the store to the layers of all durable entities with Layer.provide"
 
 /** Records that a provided store or the default store is in use. Fails if the application uses both kinds. */
 export const layer = (choice: Choice) =>
