@@ -6,7 +6,7 @@ import { Layer } from "effect"
 import { App } from "./server.ts"
 
 App.pipe(
-  Layer.provide(GossipCluster.layer({ storage: "none" })),
+  Layer.provide(GossipCluster.layer({ storage: "leases" })),
   Gossip.provideNode(NodeGossip.layer({ cluster: "auction" })),
   Layer.launch,
   NodeRuntime.runMain

@@ -5,7 +5,9 @@ import { PgClient } from "@effect/sql-pg"
 import { Config, Effect, Layer, Option, type Redacted } from "effect"
 
 /** The node, with support for entities. With local discovery, entities are stored in a SQLite file by default. */
-const Cluster = GossipCluster.layer({ storage: "none" }).pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "chat" })))
+const Cluster = GossipCluster.layer({ storage: "leases" }).pipe(
+  Layer.provideMerge(NodeGossip.layer({ cluster: "chat" }))
+)
 
 const withPostgres = (url: Redacted.Redacted) =>
   EntityStore.layerSql.pipe(Layer.provideMerge(Cluster), Layer.provide(PgClient.layer({ url })))

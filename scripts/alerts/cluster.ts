@@ -88,7 +88,7 @@ export const start = Effect.fnUntraced(function*({ hasEntities = false, nodes }:
     const server = createServer()
     const entities = Layer.provide(
       Room.toLayer({ Ping: () => Effect.void }),
-      GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+      GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 4 } })
     )
     const services = yield* HttpRouter.serve(GossipHttp.layer(), { disableLogger: true }).pipe(
       Layer.provide(NodeHttpServer.layer(() => server, { host: "127.0.0.1", port: 0 })),

@@ -50,7 +50,7 @@ const leaseFile = process.env["LEASE_FILE"]
 
 Load.pipe(
   Layer.provide([Scores.layer, News.layer, Room.toLayer({ Visit: () => Effect.void })]),
-  Layer.provide(GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 30 } })),
+  Layer.provide(GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 30 } })),
   Gossip.provideNode(NodeGossip.layer()),
   Layer.provide(leaseFile === undefined ? Layer.empty : layerStore(leaseFile)),
   Layer.launch,

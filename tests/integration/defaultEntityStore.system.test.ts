@@ -21,7 +21,7 @@ const counter = (type: string) => {
 }
 const [visits, likes] = [counter("Visits"), counter("Likes")]
 
-const Cluster = GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+const Cluster = GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 4 } })
 
 const machine = Effect.gen(function*() {
   const localDirectory = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())

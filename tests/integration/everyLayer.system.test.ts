@@ -80,7 +80,7 @@ const read = Effect.gen(function*() {
 
 const shardingConfig = { shardsPerGroup: 6 }
 const keys = Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=")
-const withoutDatabase = Cluster.GossipCluster.layer({ storage: "none", shardingConfig })
+const withoutDatabase = Cluster.GossipCluster.layer({ storage: "leases", shardingConfig })
 
 /** Together, the setups use each layer that has alternatives. */
 const setups = {

@@ -94,11 +94,11 @@ const cases: Record<string, Case> = {
     /'"postgres"' is not assignable to .*'Storage'/
   ],
   "an unknown option of a runner": [
-    `GossipCluster.layer({ storage: "none", client: true })`,
+    `GossipCluster.layer({ storage: "leases", client: true })`,
     /'client' does not exist/
   ],
   "a lock timeout without a database": [
-    `GossipCluster.layer({ storage: "none", lockTimeout: 1 })`,
+    `GossipCluster.layer({ storage: "leases", lockTimeout: 1 })`,
     /`lockTimeout` needs/
   ],
   "SQL discovery without a client": [`run(NodeGossip.layer({ cluster: "x", discovery: "sql" }))`, lacks("SqlClient")],
@@ -108,7 +108,7 @@ const cases: Record<string, Case> = {
     lacks("MessageStorage", "RunnerStorage")
   ],
   "a storage in a variable, and no SqlClient": [
-    `(storage: "sql" | "none") => run(Layer.provide(GossipCluster.layer({ storage }), Node))`,
+    `(storage: "sql" | "leases") => run(Layer.provide(GossipCluster.layer({ storage }), Node))`,
     lacks("SqlClient")
   ],
   "a job without Lease.layer": [

@@ -271,7 +271,7 @@ const deploying = Command.make(
     rows: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", deployRows),
     setups: oneOrAll(
       "setup",
-      "Measure only this set-up, or repeat the flag. `none` has a lease store, and `plain` has no gossip",
+      "Measure only this set-up, or repeat the flag. `leases` has a lease store, and `plain` has no gossip",
       setups
     ),
     json

@@ -146,7 +146,7 @@ export const layerSqlWith = (
  *
  * const Main = Carts.pipe(
  *   Layer.provide(EntityStore.layerSql),
- *   Layer.provideMerge(GossipCluster.layer({ storage: "none" })),
+ *   Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
  *   Layer.provide(NodeGossip.layer({ cluster: "shop" })),
  *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
  * )

@@ -55,11 +55,11 @@ import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
 /**
  * The place of shard locks and messages.
  *
- * | storage  | shard locks                             | messages                            |
- * | -------- | --------------------------------------- | ----------------------------------- |
- * | `"sql"`  | the database of the `SqlClient`         | the same database                   |
- * | `"none"` | the leases of the node                  | not stored                          |
- * | `"byo"`  | the `RunnerStorage` in the context      | the `MessageStorage` in the context |
+ * | storage    | shard locks                             | messages                            |
+ * | ---------- | --------------------------------------- | ----------------------------------- |
+ * | `"sql"`    | the database of the `SqlClient`         | the same database                   |
+ * | `"leases"` | the leases of the node                  | not stored                          |
+ * | `"byo"`    | the `RunnerStorage` in the context      | the `MessageStorage` in the context |
  *
  * **Gotchas**
  *
@@ -68,16 +68,16 @@ import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
  *
  * Without `"byo"`, a provided `RunnerStorage` or `MessageStorage` fails the start with `InvalidOption`.
  *
- * With `"none"`, the runner includes `Lease.layer`, and shares its service with the application. So it fails with
+ * With `"leases"`, the runner includes `Lease.layer`, and shares its service with the application. So it fails with
  * `NoLeaseStore` if the node has no lease store.
  *
- * With `"none"`, messages are lost when their runner dies, so `ClusterCron`, workflows and persisted RPCs do not work.
+ * With `"leases"`, messages are lost when their runner dies, so `ClusterCron`, workflows and persisted RPCs do not work.
  * Use `Lease.cron` for scheduled jobs.
  *
  * @category options
  * @since 0.1.0
  */
-export type Storage = "sql" | "none" | "byo"
+export type Storage = "sql" | "leases" | "byo"
 
 /**
  * Options of a runner.
@@ -146,7 +146,7 @@ const refuseIgnoredStorage = Effect.fnUntraced(function*(storage: string) {
   return yield* fail(new InvalidOption({ option: "storage", problem }))
 })
 
-const layerOf = (options: Options<"sql"> | Options<"none"> | Options<"byo">) => {
+const layerOf = (options: Options<"sql"> | Options<"leases"> | Options<"byo">) => {
   switch (options.storage) {
     case "sql": {
       const withDatabase = Layer.provide(SqlDatabase.layer(options.lockTimeout))
@@ -156,7 +156,7 @@ const layerOf = (options: Options<"sql"> | Options<"none"> | Options<"byo">) => 
         withDatabase(SqlDatabase.layerMessages)
       ) satisfies FailsWith<never>
     }
-    case "none":
+    case "leases":
       return Layer.provide(layerLeases(options, MessageStorage.layerNoop), providedOrNewLease) satisfies FailsWith<
         OpenError | Lease.StartError
       >
@@ -179,14 +179,14 @@ export const layer = <S extends Storage>(
   | ClusterStatus.ClusterStatus
   | ("byo" extends S ? never : MessageStorage.MessageStorage),
   | StartError
-  | ("none" extends S ? OpenError | Lease.StartError : never),
+  | ("leases" extends S ? OpenError | Lease.StartError : never),
   | Gossip.Services
   | ("sql" extends S ? SqlClient : never)
   | ("byo" extends S ? RunnerStorage | MessageStorage.MessageStorage : never)
 > => {
   // Check the option at run time, because Node runs TypeScript without a type check.
-  if (!["none", "sql", "byo"].includes(options?.storage)) {
-    const problem = `expected none, sql or byo, got ${options?.storage}. Durable entities need only none`
+  if (!["leases", "sql", "byo"].includes(options?.storage)) {
+    const problem = `expected leases, sql or byo, got ${options?.storage}. Durable entities need only leases`
     return Layer.effectDiscard(fail(new InvalidOption({ option: "storage", problem }))) as never
   }
   const runner: Layer.Layer<

@@ -22,7 +22,7 @@ it.effect("two nodes start under TestClock if their layers call an entity", () =
     const node = (host: number) =>
       Layer.effectDiscard(call).pipe(
         Layer.provide(CounterLive),
-        Layer.provide(GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 6 } })),
+        Layer.provide(GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 6 } })),
         Layer.provide(Lease.layer()),
         Layer.provide(Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:7946", "10.0.0.2:7946"] })),
         Layer.provide([

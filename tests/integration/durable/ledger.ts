@@ -74,7 +74,7 @@ export const layerNode = (
   clientOnly: boolean
 ): Layer.Layer<Sharding.Sharding, Error> => {
   const options = { name, cluster: "ledgers", socket: false }
-  const Cluster = GossipCluster.layer({ storage: "none", clientOnly })
+  const Cluster = GossipCluster.layer({ storage: "leases", clientOnly })
   return database.startsWith("postgres:")
     ? Layer.merge(Cluster, EntityStore.layerSql).pipe(
       Layer.provide(NodeGossip.layer({ ...options, discovery: "sql", host: "127.0.0.1" })),

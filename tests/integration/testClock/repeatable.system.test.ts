@@ -27,7 +27,7 @@ class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
 const Likes = Entity.make("Likes", [Rpc.make("Add", { success: Schema.Int })])
 const Actors = DurableEntity.make(Likes, { state: Schema.Int, initial: 0 }).toLayer((state) => ({
   Add: () => state.update((count) => count + 1)
-})).pipe(Layer.provideMerge(GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 24 } })))
+})).pipe(Layer.provideMerge(GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 24 } })))
 
 const detectors = { Swim: Swim.layer(), Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
 const keys = Redacted.make(btoa("k".repeat(32)))

@@ -137,7 +137,7 @@ const Tls = TlsTransport.layerConfig({
   ca: Config.String("TLS_CA")
 })
 
-const Node = GossipCluster.layer({ storage: "none", clientOnly: env.role === "client" }).pipe(
+const Node = GossipCluster.layer({ storage: "leases", clientOnly: env.role === "client" }).pipe(
   Layer.provideMerge(
     Gossip.layer({ name: env.role, seeds: [`${host}:${env.port}`], ...(env.setup === "sealed" && { keys: env.key }) })
   ),

@@ -14,7 +14,9 @@ const runEntities = Effect.gen(function*() {
   const Rpc = yield* Effect.promise(() => import("effect/rpc/Rpc"))
   const Echo = Entity.make("Echo", [Rpc.make("Ping")])
   const handlers = { Ping: () => Effect.void }
-  const runner = yield* Layer.build(Cluster.GossipCluster.layer({ storage: "none" }))
+  // This program also runs against older commits, in which the storage `leases` has the name `none`.
+  const storage = (/["'`]leases["'`]/.test(String(Cluster.GossipCluster.layer)) ? "leases" : "none") as "leases"
+  const runner = yield* Layer.build(Cluster.GossipCluster.layer({ storage }))
   if (setup === "durable") {
     const Durable = Cluster.DurableEntity.make(Echo, { state: Schema.Int, initial: 0 })
     yield* Effect.provideContext(Layer.build(Durable.toLayer(() => Durable.of(handlers))), runner)

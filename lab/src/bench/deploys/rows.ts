@@ -35,8 +35,8 @@ export interface Row {
 export const seconds = (millis: number) => Math.ceil(millis / 10) / 100
 
 const orderly = { stallSeconds: 2.5, failedCalls: 0 }
-const deploy = { sql: orderly, none: orderly, plain: {} }
-const crash = { sql: { stallSeconds: 3 }, none: { stallSeconds: 4.5 }, plain: {} }
+const deploy = { sql: orderly, leases: orderly, plain: {} }
+const crash = { sql: { stallSeconds: 3 }, leases: { stallSeconds: 4.5 }, plain: {} }
 const stranger = { ...orderly, strangersWithShards: 0 }
 
 const kill = (count: number) => ({ remove }: Cluster) => Effect.asVoid(remove(count, "SIGKILL"))
@@ -68,18 +68,18 @@ export const rows = {
   },
   frozen: {
     runners: 3,
-    bounds: { sql: { stallSeconds: 12 }, none: { stallSeconds: 4.5 }, plain: {} },
+    bounds: { sql: { stallSeconds: 12 }, leases: { stallSeconds: 4.5 }, plain: {} },
     event: ({ remove }) => Effect.asVoid(remove(1, "SIGSTOP"))
   },
   "blocked-loop": {
     runners: 3,
-    bounds: { sql: { restarts: 0, failedCalls: 0 }, none: { restarts: 0, failedCalls: 0 }, plain: {} },
+    bounds: { sql: { restarts: 0, failedCalls: 0 }, leases: { restarts: 0, failedCalls: 0 }, plain: {} },
     event: ({ running, settle }) =>
       Effect.forEach(running, ({ signal }) => Effect.andThen(signal("SIGUSR2"), settle), { discard: true })
   },
   "database-stall": {
     runners: 3,
-    bounds: { sql: { restarts: 0, failedCalls: 0, strandedMessages: 0 }, none: { recoverySeconds: 4.5 }, plain: {} },
+    bounds: { sql: { restarts: 0, failedCalls: 0, strandedMessages: 0 }, leases: { recoverySeconds: 4.5 }, plain: {} },
     event: Effect.fnUntraced(function*({ callers, postgres, settle, setup }) {
       const messages = persistsMessages(setup) ? yield* callers.sendPersisted : undefined
       yield* Effect.delay(postgres.stall("5 seconds"), "500 millis")
@@ -90,7 +90,7 @@ export const rows = {
   },
   "wrong-key": {
     runners: 3,
-    bounds: { sql: stranger, none: stranger },
+    bounds: { sql: stranger, leases: stranger },
     event: Effect.fnUntraced(function*({ addWithWrongKey, settle, stop }) {
       const { stdout } = yield* addWithWrongKey
       // free some locks after the stranger has given up on its seeds

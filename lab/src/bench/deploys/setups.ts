@@ -9,8 +9,8 @@ import { ClusterSchema, Entity, RunnerAddress, type Sharding } from "effect/clus
 import { Rpc } from "effect/rpc"
 import type { SqlClient } from "effect/sql"
 
-/** `none` has a lease store in PostgreSQL, and `plain` has no gossip. */
-export const setups = ["sql", "none", "plain"] as const
+/** `leases` has a lease store in PostgreSQL, and `plain` has no gossip. */
+export const setups = ["sql", "leases", "plain"] as const
 export type Setup = typeof setups[number]
 
 export const persistsMessages = (setup: Setup) => setup === "sql" || setup === "plain"
@@ -53,8 +53,8 @@ const sharding = (
   switch (setup) {
     case "sql":
       return GossipCluster.layer({ storage: "sql", clientOnly }).pipe(Layer.provide(node), Layer.orDie)
-    case "none":
-      return GossipCluster.layer({ storage: "none", clientOnly }).pipe(
+    case "leases":
+      return GossipCluster.layer({ storage: "leases", clientOnly }).pipe(
         Layer.provide([node, SqlLeaseStore.layer]),
         Layer.orDie
       )

@@ -10,7 +10,7 @@ import type { Order } from "./runner.ts"
 
 const App = Entities.layer.pipe(
   Layer.provideMerge(Layer.provide(Polls.layer, EntityStore.layerSql)),
-  Layer.provideMerge(GossipCluster.layer({ storage: "none" })),
+  Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
   Layer.provide(NodeGossip.layer({ socket: false })),
   Layer.provideMerge(Databases.layer(process.env["DATABASE"]!)),
   Layer.provideMerge(Layer.succeed(References.MinimumLogLevel, "Warn"))

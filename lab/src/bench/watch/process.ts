@@ -9,7 +9,7 @@ import { Rpc } from "effect/rpc"
 const Echo = Entity.make("Echo", [Rpc.make("Ping")])
 
 const Node = Echo.toLayer({ Ping: () => Effect.void }).pipe(
-  Layer.provideMerge(GossipCluster.layer({ storage: "none" })),
+  Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
   Layer.provide(NodeGossip.layer({ cluster: "watch" }))
 )
 

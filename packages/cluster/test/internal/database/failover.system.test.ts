@@ -93,7 +93,7 @@ describe.skipIf(Postgres.isSkipped)("a failover of PostgreSQL", { concurrent: tr
     )
   }
 
-  for (const storage of ["sql", "none"] as const) {
+  for (const storage of ["sql", "leases"] as const) {
     test(
       `loses and repeats no call to a durable entity: ${storage}`,
       // on a busy machine, the failover can take longer than the default

@@ -133,7 +133,7 @@ describe.skipIf(PgBouncer.isSkipped)("pools", { concurrent: true, timeout: 120_0
       const { direct, pooler } = yield* start({ pool_mode: "transaction", default_pool_size: 3, server_round_robin: 1 })
       const relay = yield* Relay.start(pooler.port)
       const cluster = makeCluster()
-      const options = { storage: "none", counters: { timeout: "4 seconds" } } as const
+      const options = { storage: "leases", counters: { timeout: "4 seconds" } } as const
       const onA = yield* cluster.start("a", Relay.through(relay, direct), options)
       yield* cluster.start("b", Relay.through(relay, direct), options)
       yield* onA(shareShards(2))

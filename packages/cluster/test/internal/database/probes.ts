@@ -31,7 +31,7 @@ export const until = <E, R>(condition: Effect.Effect<boolean, E, R>) =>
 export interface Options extends Omit<GossipCluster.Options<"sql">, "storage"> {
   readonly pool?: PgClient.PgPoolConfig
   /** With `none`, the shard locks are leases in the database. Default: `sql`. */
-  readonly storage?: "sql" | "none"
+  readonly storage?: "sql" | "leases"
   /** Adds the durable entities of `counters.ts`. */
   readonly counters?: DurableEntity.Limits
 }
@@ -59,7 +59,7 @@ export const makeCluster = () => {
     const shardingConfig = { shardsPerGroup, entityTerminationTimeout: 100, ...options.shardingConfig }
     const Leases = Layer.provide(Lease.layer(), SqlLeaseStore.layer)
     const Cluster: Layer.Layer<Sharding.Sharding | ClusterStatus, Error, Gossip.Services | SqlClient.SqlClient> =
-      storage === "none"
+      storage === "leases"
         ? Layer.provide(GossipCluster.layer({ storage, shardingConfig }), Leases)
         : GossipCluster.layer({ ...options, storage: "sql", shardingConfig })
     const services = yield* entities(name).pipe(

@@ -451,7 +451,9 @@ describe("followers", () => {
     layer: ({ name }) => {
       const clientOnly = name === "n1"
       return (clientOnly ? Layer.empty : Layer.provide(boxes({}, { maxSize: 300 }), layerMemory)).pipe(
-        Layer.provideMerge(GossipCluster.layer({ storage: "none", clientOnly, shardingConfig: { shardsPerGroup: 4 } })),
+        Layer.provideMerge(
+          GossipCluster.layer({ storage: "leases", clientOnly, shardingConfig: { shardsPerGroup: 4 } })
+        ),
         Layer.provide(Lease.layer())
       )
     }

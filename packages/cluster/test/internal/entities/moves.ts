@@ -19,7 +19,7 @@ type Entities = Layer.Layer<never, never, Sharding.Sharding | Simulation.Service
 type Node = Layer.Layer<Sharding.Sharding, Error, Simulation.Services>
 
 /** The runner `n0`. A node with the name `client` hosts no entities. */
-export const cluster = (entities: Entities, storage: "none" | "messages" | "byo" = "none") => ({
+export const cluster = (entities: Entities, storage: "leases" | "messages" | "byo" = "leases") => ({
   nodes: 1,
   minimumLogLevel: "None" as const,
   hosts: { service: ({ running }: Simulation.Lookup) => running },

@@ -119,7 +119,7 @@ const check = Effect.fnUntraced(function*(
 })
 
 for (const [name, situation] of Object.entries(situations)) {
-  for (const storage of ["none", "byo"] as const) {
+  for (const storage of ["leases", "byo"] as const) {
     it.simulation(
       `streams start again at the next owner when ${name}, with the storage ${storage}`,
       cluster(Entities, storage),

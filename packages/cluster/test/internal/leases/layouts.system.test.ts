@@ -36,7 +36,7 @@ const Grouped = Place.annotate(ClusterSchema.ShardGroup, () => "large")
 const roleOf = (name: string) =>
   Grouped.toLayer({ Where: () => ownName }).pipe(
     Layer.provideMerge(GossipCluster.layer({
-      storage: "none",
+      storage: "leases",
       clientOnly: name === "n0",
       shardingConfig: {
         shardsPerGroup: 10,

@@ -288,7 +288,7 @@ for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: 
 it.simulation("a job and an entity share the leases of a node", {
   nodes: 3,
   layer: Layer.merge(
-    Layer.provideMerge(Workers, GossipCluster.layer({ storage: "none" })),
+    Layer.provideMerge(Workers, GossipCluster.layer({ storage: "leases" })),
     Lease.layer()
   )
 }, (sim) => sim.on("n0", Effect.timeout(Lease.withLease("report", work(0)), "10 seconds")))

@@ -11,7 +11,7 @@ const node = (name: string, port: number) =>
   )
 
 const runner = (name: string, port: number) =>
-  GossipCluster.layer({ storage: "none", clientOnly: true }).pipe(
+  GossipCluster.layer({ storage: "leases", clientOnly: true }).pipe(
     Layer.provide([node(name, port), LeaseStore.layerMemory]),
     Layer.fresh
   )
@@ -33,8 +33,8 @@ it.effect.each([undefined, {}, { storage: "memory" }])(
   "the options %j fail the start",
   (options) =>
     Effect.gen(function*() {
-      const layer = Layer.provide(GossipCluster.layer<"none">(options as never), node("a", 1))
-      assert.include((yield* Effect.flip(Layer.build(layer))).message, "expected none, sql or byo")
+      const layer = Layer.provide(GossipCluster.layer<"leases">(options as never), node("a", 1))
+      assert.include((yield* Effect.flip(Layer.build(layer))).message, "expected leases, sql or byo")
     })
 )
 
@@ -43,12 +43,14 @@ it.effect("a runner starts after another one of the same layer", () =>
 
 it.effect("a runner without a lease store fails the start", () =>
   Effect.gen(function*() {
-    const error = yield* Effect.flip(Layer.build(Layer.provide(GossipCluster.layer({ storage: "none" }), node("a", 1))))
+    const error = yield* Effect.flip(
+      Layer.build(Layer.provide(GossipCluster.layer({ storage: "leases" }), node("a", 1)))
+    )
     assert.nestedPropertyVal(error, "reason._tag", "NoLeaseStore")
   }))
 
 it.effect("a runner shares leases that have their own options and store", () =>
-  GossipCluster.layer({ storage: "none", clientOnly: true }).pipe(
+  GossipCluster.layer({ storage: "leases", clientOnly: true }).pipe(
     Layer.provide(Layer.provide(Lease.layer({ duration: "5 seconds" }), LeaseStore.layerMemory)),
     Layer.provide(node("a", 1)),
     Layer.build

@@ -61,7 +61,7 @@ const node = (name: string, host: string, url: string) =>
     News.layer,
     Prices.layer,
     GossipCluster.layer({
-      storage: "none",
+      storage: "leases",
       clientOnly: name === "sender",
       shardingConfig: { shardsPerGroup: 2 }
     })
