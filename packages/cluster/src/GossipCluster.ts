@@ -66,6 +66,9 @@ import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
  * With `"sql"`, PostgreSQL needs a pool of at least two connections. Behind a pooler in transaction mode, such as
  * PgBouncer, it also needs `shardLockDisableAdvisory`. Otherwise the layer fails with `InvalidOption`.
  *
+ * Stop all runners before a change to or from `"leases"`, because an entity could otherwise run twice. A starting runner
+ * takes no shards while gossip shows a runner with the other kind of locks.
+ *
  * Without `"byo"`, a provided `RunnerStorage` or `MessageStorage` fails the start with `InvalidOption`.
  *
  * With `"leases"`, the runner includes `Lease.layer`, and shares its service with the application. So it fails with

@@ -17,7 +17,7 @@ import * as Equal from "effect/Equal"
 import * as Fiber from "effect/Fiber"
 import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
-import { HoldsLock, lockError, LockTimeout } from "../locks/locks.ts"
+import { HoldsLock, leaseStorages, lockError, LockTimeout } from "../locks/locks.ts"
 import { RunnerInfo } from "../runner/runnerInfo.ts"
 import * as ShardCount from "../runner/shardCount.ts"
 import * as Admission from "./admission.ts"
@@ -81,7 +81,7 @@ const makeRunnerList = Effect.fnUntraced(function*(query: Query, interval: numbe
 })
 
 export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service"], options: Options) {
-  const count = yield* ShardCount.make
+  const count = yield* ShardCount.make({ hasLeases: leaseStorages.has(database) })
   const list = yield* makeRunnerList(database.getRunners, options.listInterval)
   const awaitAdmission = yield* Admission.make(list.get, options.recoveryTime)
   const { holds, start, ...locks } = yield* CheckedLocks.make(database, options)
@@ -114,7 +114,7 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
       yield* Effect.andThen(database.unregister(address), list.reload)
       yield* Effect.sleep(yield* Random.nextIntBetween(0, options.listInterval))
     }
-    return yield* lockError("another runner uses a different value of shardsPerGroup")
+    return yield* lockError("another runner uses a different value of shardsPerGroup or storage")
   })
 
   // `register` and `unregister` change the database before the gossip metadata, because a change of the metadata makes
@@ -124,11 +124,11 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
     // If this runner has lost its locks and a conflict exists, omit its own row. Effect Cluster then calls `register`
     // again, which detects the conflict. For example, this runner freezes, and a runner with another number of shards
     // starts meanwhile. When this runner resumes, its next heartbeat revives its row, and a heartbeat does not check
-    // for conflicts.
-    getRunners: Effect.map(
-      list.get,
-      (rows) => withoutLabels(hasLostLocks && conflictsIn(rows).length > 0 ? rows.filter((row) => !isOwn(row)) : rows)
-    ),
+    // for conflicts. A runner that must resign omits its row for the same reason.
+    getRunners: Effect.zipWith(list.get, count.mustResign, (rows, mustResign) => {
+      const mustRegister = mustResign || (hasLostLocks && conflictsIn(rows).length > 0)
+      return withoutLabels(mustRegister ? rows.filter((row) => !isOwn(row)) : rows)
+    }),
     acquire: Effect.fnUntraced(function*(address, shards) {
       // Run the query in a separate fiber, so that a slow query continues after the timeout of this call.
       if (hasLostLocks) yield* Fiber.await(yield* Effect.forkIn(checkForConflicts, scope))

@@ -15,7 +15,7 @@ import * as Equal from "effect/Equal"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
-import { HoldsLock, lockTimes } from "../locks/locks.ts"
+import { HoldsLock, leaseStorages, lockTimes } from "../locks/locks.ts"
 import { RunnerInfo } from "../runner/runnerInfo.ts"
 import { labelPrefix } from "../runner/shardCount.ts"
 import * as OtherRunners from "./otherRunners.ts"
@@ -81,6 +81,7 @@ const make = Effect.gen(function*() {
     release: (_, shard) => shards.release(shard),
     releaseAll: () => shards.releaseAll
   })
+  leaseStorages.add(storage)
   return Context.make(RunnerStorage, storage).pipe(Context.add(HoldsLock, shards.holds))
 })
 

@@ -39,7 +39,7 @@ export const make = Effect.gen(function*() {
   const isHeld = Latch.makeUnsafe()
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
-  const count = yield* ShardCount.make
+  const count = yield* ShardCount.make({ hasLeases: true })
   const label = () => `${count.label}:${machineId}`
   const names = () => [name(), label()]
   const admission = new Admission(self, Math.ceil(lease.duration / interval))
@@ -59,7 +59,7 @@ export const make = Effect.gen(function*() {
   const readLabels = lease.holders(ShardCount.labelPrefix)
 
   /**
-   * Returns whether this process holds both leases, and no runner has another number of shards. If the result is false,
+   * Returns whether this process holds both leases, and is in conflict with no other runner. If the result is false,
    * it releases both leases.
    */
   const confirm = Effect.gen(function*() {
@@ -88,7 +88,7 @@ export const make = Effect.gen(function*() {
     const runners = { reached, missing: others.filter((id) => !reached.includes(id)) }
     const wasCutOff = admission.isCutOff
     if (lease.holds(name())) {
-      if (!admission.mayStay(runners)) yield* lease.release(names())
+      if (!admission.mayStay(runners) || (yield* count.mustResign)) yield* lease.release(names())
     } else if (
       (yield* count.checkCompatibility(yield* readLabels)) &&
       admission.mayEnter(runners, alive.filter((member) => info.of(member)._tag === "Some").length)

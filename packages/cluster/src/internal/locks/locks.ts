@@ -1,9 +1,13 @@
 /** Helpers for the storages of shard locks. */
 import { PersistenceError } from "effect/cluster/ClusterError"
+import type { RunnerStorage } from "effect/cluster/RunnerStorage"
 import type { ShardId } from "effect/cluster/ShardId"
 import type { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
+
+/** The storages whose locks are leases. An application can also provide one of them with `storage: "byo"`. */
+export const leaseStorages = new WeakSet<RunnerStorage["Service"]>()
 
 /** Returns the lifetime of a lock, and the time between two refreshes by Effect, in milliseconds. */
 export const lockTimes = (config: ShardingConfig["Service"]) => {

@@ -13,7 +13,11 @@ export class RunnerInfo extends Metadata.Service<RunnerInfo>()("@effect-gossip/c
     groups: Schema.Array(Schema.String),
     weight: Schema.Finite,
     /** The option `shardsPerGroup`. It is present as long as the member may run entities. */
-    shards: Schema.optionalKey(Schema.Int)
+    shards: Schema.optionalKey(Schema.Int),
+    /** Whether the shard locks are leases. It is present together with `shards`. */
+    hasLeases: Schema.optionalKey(Schema.Boolean),
+    /** When the member became a runner, in milliseconds since 1970. It is absent after the runner has withdrawn. */
+    since: Schema.optionalKey(Schema.Finite)
   })
 }) {}
 
@@ -35,16 +39,26 @@ export const runnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Ru
   isLive(member) ? formerRunnerOf(info, member) : undefined
 
 // cache the decoded metadata, because Effect Cluster lists the runners ten times per second
-const decoded = new WeakMap<Member, Runner.Runner>()
+const infos = new WeakMap<Member, Info>()
+const runners = new WeakMap<Member, Runner.Runner>()
+
+/** Returns the metadata of a member, or {@link noRunner} if the member has none. */
+export const infoOf = (info: RunnerInfo["Service"], member: Member): Info => {
+  const known = infos.get(member)
+  if (known !== undefined) return known
+  const found = info.of(member)
+  if (found._tag !== "Some") return noRunner
+  infos.set(member, found.value)
+  return found.value
+}
 
 /** Returns the runner of a member, even if the member is dead. */
 export const formerRunnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined => {
-  const known = decoded.get(member)
+  const known = runners.get(member)
   if (known !== undefined) return known
-  const found = info.of(member)
-  if (found._tag !== "Some" || found.value.groups.length === 0) return undefined
-  const { groups, host, port, weight } = found.value
+  const { groups, host, port, weight } = infoOf(info, member)
+  if (groups.length === 0) return undefined
   const runner = Runner.make({ address: RunnerAddress.make(host, port), groups, weight })
-  decoded.set(member, runner)
+  runners.set(member, runner)
   return runner
 }

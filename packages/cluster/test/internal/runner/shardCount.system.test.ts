@@ -165,3 +165,55 @@ it.simulation("a runner that has lost its locks looks for conflicts before it ta
       assert.isEmpty(SimulatedDatabase.shardsOf(database, "n0"))
     }
   }))
+
+for (const [first, second] of [["leases", "a database"], ["a database", "leases"]] as const) {
+  describe(`with ${first} beside ${second}`, () => {
+    const layer = ({ name }: { readonly name: string }): Layer.Layer<Sharding.Sharding, Error, Simulation.Services> =>
+      storages[name === "n0" ? first : second](30)
+    const hosting = { shards: 30, isReady: true }
+
+    it.simulation(
+      "a runner with another kind of locks waits until the others have ended",
+      { nodes: 1, layer },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("5 seconds")
+          yield* sim.join("new")
+          for (let step = 0; step < 50; step++) {
+            yield* sim.advance("100 millis")
+            assert.deepStrictEqual([yield* stateOf(sim, "n0"), yield* stateOf(sim, "new")], [hosting, waiting])
+          }
+          const { problems } = yield* (yield* sim.peek("new", Status.Status)).get
+          assert.include(problems.find(({ kind }) => kind === "WrongStorage")?.message, "those of n0 are")
+          yield* sim.stop("n0")
+          yield* sim.advance("10 seconds")
+          assert.deepStrictEqual(yield* stateOf(sim, "new"), hosting)
+        })
+    )
+
+    it.simulation(
+      "the later runner resigns when a partition ends",
+      { nodes: 1, layer },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("10 seconds")
+          yield* sim.join("new")
+          yield* sim.inject(Fault.partition(["n0"], { for: "20 seconds" }))
+          yield* sim.advance("15 seconds")
+          assert.deepStrictEqual([yield* hosted(sim, "n0"), yield* hosted(sim, "new")], [30, 30])
+          yield* sim.advance("30 seconds")
+          assert.deepStrictEqual([yield* stateOf(sim, "n0"), yield* stateOf(sim, "new")], [hosting, waiting])
+        })
+    )
+
+    it.simulation(
+      "only one kind of locks remains if both start together",
+      { nodes: 2, layer },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("10 seconds")
+          assert.sameDeepMembers([yield* stateOf(sim, "n0"), yield* stateOf(sim, "n1")], [hosting, waiting])
+        })
+    )
+  })
+}
