@@ -4,6 +4,7 @@
  *
  * - `imports/packages`: a file imports only the packages that its own package may use.
  * - `imports/folders`: a folder of core imports only the root and the folders below it, but nothing in their `internal`.
+ *   A folder of the package `cluster` also imports only those below it.
  * - `imports/pure-state-machines`: a state machine loads no code that can run effects.
  */
 import * as fs from "node:fs"
@@ -122,8 +123,44 @@ const folderOf = (file: string): string => /^(?!internal\/)[^/]+\//.exec(file.sl
 
 const isPublic = (file: string): boolean => /^([a-z]+\/)?[A-Z]\w*\.ts$/.test(file.slice(source.length))
 
+const clusterSource = "packages/cluster/src/"
+
+/**
+ * The parts of the package `cluster`, from the top to the bottom. A folder includes its subfolders, except that
+ * `internal/` stands only for the files directly in it.
+ */
+const clusterParts = [
+  ["index.ts"],
+  ["ClusterTest.ts", "EntityTest.ts", "internal/testing/"],
+  ["GossipCluster.ts", "EntityRegistry.ts"],
+  ["internal/runner/"],
+  ["ClusterStatus.ts", "internal/status/"],
+  ["DurableEntity.ts", "internal/durable/"],
+  ["EntityStore.ts", "internal/store/"],
+  ["GossipRunnerStorage.ts", "internal/shards/"],
+  ["internal/entities/"],
+  ["internal/messages/"],
+  ["internal/"]
+]
+
+const clusterPartOf = (file: string): string => {
+  const name = file.slice(clusterSource.length)
+  return /^internal\/([^/]+\/)?/.exec(name)?.[0] ?? name
+}
+
+const depthOf = (part: string): number => clusterParts.findIndex((parts) => parts.includes(part))
+
+const checkClusterFolders = (file: string, target: string): string | undefined => {
+  const [from, to] = [clusterPartOf(file), clusterPartOf(target)]
+  const unknown = [from, to].find((part) => depthOf(part) === -1)
+  if (unknown !== undefined) return `${unknown} is not a part of cluster: see scripts/lint/imports.ts`
+  return depthOf(to) < depthOf(from) ? `${from} may not import ${to}, which is above it` : undefined
+}
+
 const checkFolders = (file: string, specifier: string): string | undefined => {
   const target = resolve(file, specifier)
+  const isInCluster = file.startsWith(clusterSource) && specifier.startsWith(".") && target.startsWith(clusterSource)
+  if (isInCluster) return checkClusterFolders(file, target)
   if (!file.startsWith(source) || !specifier.startsWith(".") || !target.startsWith(source)) return undefined
   const [from, to] = [folderOf(file), folderOf(target)]
   const unknown = [from, to].find((folder) => !below.has(folder))

@@ -202,6 +202,14 @@ const fixtures: ReadonlyArray<Fixture> = [
   ]),
   ...["Gossip", "allMessages"].flatMap((from) => between(undefined, from, "lease/B", "node/internal/b")),
 
+  // the folders of cluster import only downwards
+  ...mayImport("packages/cluster/src/internal/shards/leases/a.ts", "../b.ts", "../../messages/b.ts", "../../b.ts"),
+  ...forbidden(
+    "imports(folders)",
+    ["packages/cluster/src/internal/shards/a.ts"],
+    ["../runner/b.ts", "../durable/timers/b.ts", "../../ClusterStatus.ts", "../unknown/b.ts"].map(typeImport)
+  ),
+
   // cycles
   ...forbidden("import(no-cycle)", [core("internal/first")], ["export * from \"./second.ts\""]),
   ...forbidden("import(no-cycle)", [core("internal/second")], ["export * from \"./first.ts\""]),

@@ -18,7 +18,7 @@ import * as Metric from "effect/Metric"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import * as SubscriptionRef from "effect/SubscriptionRef"
-import { formerRunnerOf, RunnerInfo } from "./internal/runner/runnerInfo.ts"
+import { formerRunnerOf, RunnerInfo } from "./internal/runnerInfo.ts"
 import * as ShardStatus from "./internal/status/shardStatus.ts"
 
 // -----------------------------------------------------------------------------

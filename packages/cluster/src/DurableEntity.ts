@@ -76,9 +76,8 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Scope } from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { EntityStore } from "./EntityStore.ts"
-import { timeouts } from "./internal/durable/deadlines.ts"
 import { formatsOf, timeoutOf } from "./internal/durable/definition.ts"
-import { makeStreams } from "./internal/durable/feed.ts"
+import { makeStreams } from "./internal/durable/events/feed.ts"
 import * as Host from "./internal/durable/host.ts"
 import * as Listing from "./internal/durable/listing.ts"
 import type {
@@ -91,11 +90,12 @@ import type {
   Timer,
   Update
 } from "./internal/durable/models.ts"
-import { CurrentOrigin } from "./internal/durable/origin.ts"
-import { internalOf } from "./internal/durable/protocol.ts"
+import { timeouts } from "./internal/messages/deadlines.ts"
+import { CurrentOrigin } from "./internal/messages/origin.ts"
+import { internalOf } from "./internal/messages/protocol.ts"
 
-export * from "./internal/durable/errors.ts"
 export type * from "./internal/durable/models.ts"
+export * from "./internal/messages/errors.ts"
 
 /**
  * The metrics and spans of durable entities.

@@ -44,9 +44,9 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import * as Stream from "effect/Stream"
 import * as ClusterStatus from "./ClusterStatus.ts"
 import * as GossipRunnerStorage from "./GossipRunnerStorage.ts"
-import * as SqlDatabase from "./internal/database/sqlDatabase.ts"
-import * as SqlRunners from "./internal/database/sqlRunners.ts"
 import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
+import * as SqlDatabase from "./internal/shards/database/sqlDatabase.ts"
+import * as SqlRunners from "./internal/shards/database/sqlRunners.ts"
 
 // -----------------------------------------------------------------------------
 // options

@@ -18,12 +18,12 @@ import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { SqlClient } from "effect/sql/SqlClient"
-import * as DatabaseRunners from "./internal/database/databaseRunners.ts"
-import * as SqlDatabase from "./internal/database/sqlDatabase.ts"
-import * as SqlRunners from "./internal/database/sqlRunners.ts"
-import { expiringLocks } from "./internal/database/times.ts"
-import * as LeaseStorage from "./internal/leases/leaseStorage.ts"
-import { RunnerInfo } from "./internal/runner/runnerInfo.ts"
+import { RunnerInfo } from "./internal/runnerInfo.ts"
+import * as DatabaseRunners from "./internal/shards/database/databaseRunners.ts"
+import * as SqlDatabase from "./internal/shards/database/sqlDatabase.ts"
+import * as SqlRunners from "./internal/shards/database/sqlRunners.ts"
+import { expiringLocks } from "./internal/shards/database/times.ts"
+import * as LeaseStorage from "./internal/shards/leases/leaseStorage.ts"
 
 /**
  * Takes runners, locks and machine ids from the `RunnerStorage` in the context, and reads its list of runners whenever

@@ -21,7 +21,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import { EntityStoreError } from "../../EntityStore.ts"
-import { monotonicNow } from "./monotonicNow.ts"
+import { monotonicNow } from "../monotonicNow.ts"
 
 export interface Job<I, O> {
   /** The key of the entity. */

@@ -7,8 +7,8 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
-import * as Format from "./format.ts"
 import type { Options, Versions } from "./models.ts"
+import * as Format from "./state/format.ts"
 
 const mebibyte = 1024 * 1024
 const retention = { minimum: "1 second", maximum: "3650 days" } as const

@@ -7,12 +7,12 @@ import * as Result from "effect/Result"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import { EntityStore } from "../../EntityStore.ts"
-import { fail } from "./answers.ts"
+import { fail } from "../messages/answers.ts"
+import { type Reason, StoreUnavailable } from "../messages/errors.ts"
+import { escapeType, idOf, keyOf } from "../names.ts"
 import type { Formats } from "./definition.ts"
-import { type Reason, StoreUnavailable } from "./errors.ts"
 import type { ListOptions, Page } from "./models.ts"
-import { escapeType, idOf, keyOf } from "./names.ts"
-import * as Row from "./row.ts"
+import * as Row from "./state/row.ts"
 
 /**
  * The store of each entity type that a process hosts. It is recorded here, because the default store is provided only

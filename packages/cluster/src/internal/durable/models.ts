@@ -4,7 +4,7 @@ import type * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
-import type { Reason } from "./errors.ts"
+import type { Reason } from "../messages/errors.ts"
 
 // -----------------------------------------------------------------------------
 // declaration

@@ -5,8 +5,8 @@
 import type { ActionObserver } from "@effect-gossip/core/internal/testing"
 import type * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
-import type { Change } from "./draft.ts"
 import type { Timer } from "./models.ts"
+import type { Change } from "./state/draft.ts"
 
 /** The handler of timers. The type omits its errors, because they are only logged. */
 export type OnTimer<T> = (timer: Timer<T>) => Effect.Effect<unknown, never, Scope>

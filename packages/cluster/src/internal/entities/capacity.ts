@@ -18,7 +18,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
-import { monotonicNow } from "../durable/monotonicNow.ts"
+import { monotonicNow } from "../monotonicNow.ts"
 import { keyOf } from "./openCalls.ts"
 
 /** After the limit was reached, the node reports the problem `TooManyEntities` for this many milliseconds. */

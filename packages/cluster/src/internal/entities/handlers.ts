@@ -11,10 +11,10 @@ import * as Option from "effect/Option"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import type { Scope } from "effect/Scope"
+import { type Call, leaveToNextOwner, startWith } from "../messages/repeats.ts"
 import { type Activations, CurrentActivation } from "./activation.ts"
 import type { OpenCalls } from "./openCalls.ts"
 import * as OpenStreams from "./openStreams.ts"
-import { type Call, leaveToNextOwner, startWith } from "./repeats.ts"
 import type { Restarts } from "./restarts.ts"
 
 /** The RPCs of an entity, by their tags. */

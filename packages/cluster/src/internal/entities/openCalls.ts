@@ -13,9 +13,9 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
-import { HoldsLock } from "../locks/locks.ts"
+import { HoldsLock } from "../locks.ts"
+import { mark } from "../messages/repeats.ts"
 import type { Activation } from "./activation.ts"
-import { mark } from "./repeats.ts"
 
 export interface Request {
   readonly address: EntityAddress

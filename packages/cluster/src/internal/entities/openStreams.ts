@@ -10,8 +10,8 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Rpc from "effect/rpc/Rpc"
 import * as Stream from "effect/Stream"
+import { type Call, leaveToNextOwner, repeatMark, startWith } from "../messages/repeats.ts"
 import type { Activation } from "./activation.ts"
-import { type Call, leaveToNextOwner, repeatMark, startWith } from "./repeats.ts"
 
 /** The time in which a short stream can still finish. It delays the move of all entities of the shard. */
 const gracePeriod = "500 millis"

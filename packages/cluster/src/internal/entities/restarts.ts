@@ -20,10 +20,10 @@ import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
-import { monotonicNow } from "../durable/monotonicNow.ts"
+import { repeatMark } from "../messages/repeats.ts"
+import { monotonicNow } from "../monotonicNow.ts"
 import type { Activation, Activations } from "./activation.ts"
 import type { Call, OpenCalls } from "./openCalls.ts"
-import { repeatMark } from "./repeats.ts"
 
 type Policy = Schedule.Schedule<unknown, unknown>
 

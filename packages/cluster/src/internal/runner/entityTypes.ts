@@ -15,7 +15,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
 import * as Layer from "effect/Layer"
-import { isReceiver } from "../durable/protocol.ts"
+import { isReceiver } from "../messages/protocol.ts"
 
 interface EntityType {
   readonly type: string

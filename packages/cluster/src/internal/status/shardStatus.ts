@@ -6,7 +6,7 @@ import * as ShardId from "effect/cluster/ShardId"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import { CurrentLogAnnotations } from "effect/References"
-import { HoldsLock } from "../locks/locks.ts"
+import { HoldsLock } from "../locks.ts"
 
 const remedy = "Check that the runner can reach its lease store or database"
 

@@ -1,21 +1,18 @@
 /** Reports the shards that no runner hosts: as a metric, as a problem, and as one warning for each outage. */
 import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as ShardId from "effect/cluster/ShardId"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import { ClusterStatus, shardsWithoutOwner } from "../../ClusterStatus.ts"
+import { shardsOf } from "../shards/placement.ts"
 
 /** Seconds without an owner after which the node warns. */
 const gracePeriodSeconds = 10
 
 const remedy = "Check that the runners reach each other, and their lease store or database. " +
   "An entity that is slow to stop also holds up its shard"
-
-export const shardsOf = (groups: ReadonlyArray<string>, shardsPerGroup: number): ReadonlyArray<ShardId.ShardId> =>
-  groups.flatMap((group) => Array.from({ length: shardsPerGroup }, (_, index) => ShardId.make(group, index + 1)))
 
 export const layer = Layer.effectDiscard(Effect.gen(function*() {
   const status = yield* ClusterStatus

@@ -8,7 +8,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Stream from "effect/Stream"
-import { isInternal, isReceiver } from "../durable/protocol.ts"
+import { isInternal, isReceiver } from "../messages/protocol.ts"
 
 /** The node that has last started each entity. */
 class Hosts

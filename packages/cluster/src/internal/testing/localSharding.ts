@@ -15,8 +15,8 @@ import * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import * as Stream from "effect/Stream"
-import { isInternal } from "../durable/protocol.ts"
-import { type Call, repeatMark } from "../entities/repeats.ts"
+import { isInternal } from "../messages/protocol.ts"
+import { type Call, repeatMark } from "../messages/repeats.ts"
 import * as OutgoingCalls from "../runner/outgoingCalls.ts"
 
 type Method = (payload: unknown, options?: { readonly asQueue?: boolean }) => Call

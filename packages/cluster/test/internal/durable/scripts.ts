@@ -4,7 +4,7 @@ import { Entity } from "effect/cluster"
 import type { Sharding } from "effect/cluster/Sharding"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
-import { reasonOf } from "../../../src/internal/durable/errors.ts"
+import { reasonOf } from "../../../src/internal/messages/errors.ts"
 
 const List = Schema.Array(Schema.String)
 type List = typeof List.Type

@@ -5,7 +5,7 @@ import { Effect, Layer } from "effect"
 import type { Sharding } from "effect/cluster"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
-import { layer as layerDatabase } from "../database/simulatedDatabase.ts"
+import { layer as layerDatabase } from "../shards/database/simulatedDatabase.ts"
 
 export const nodeName = Effect.flatMap(Membership.Membership, ({ self }) => Effect.map(self, ({ id }) => id))
 

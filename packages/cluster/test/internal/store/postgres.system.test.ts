@@ -12,8 +12,8 @@ import { shareServer } from "../../../../../scripts/servers/shareServer.ts"
 import * as EntityStore from "../../../src/EntityStore.ts"
 import { allDue, claim, eventsAt, history, open, put, receipt, suite, writeOf } from "../../support/entityStoreSuite.ts"
 import * as OtherReleases from "../../support/otherReleasesSuite.ts"
-import { until } from "../database/probes.ts"
 import { boxes, call } from "../durable/scripts.ts"
+import { until } from "../shards/database/probes.ts"
 
 const client = (url: string, config?: PgClient.PgPoolConfig) => PgClient.layer({ ...config, url: Redacted.make(url) })
 

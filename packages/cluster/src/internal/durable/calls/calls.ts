@@ -1,0 +1,220 @@
+/**
+ * Runs the calls of a durable entity. Each call is atomic, and changes the state at most once. It takes these steps:
+ *
+ * 1. The call waits for its **turn**, during which no other handler can change the entity.
+ * 2. If the entity has stored a reply under the call's id or idempotency key, that reply is the result. For example, a
+ *    deposit was committed, its reply got lost, and the client has sent the call again (a **repeat**).
+ * 3. Otherwise, the handler runs. Its changes go to a draft, which is committed only if the handler succeeds.
+ * 4. The turn ends, and the result waits until the store has all changes so far. This wait is called the **gate**.
+ */
+import * as Cause from "effect/Cause"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import type * as Headers from "effect/http/Headers"
+import * as Rpc from "effect/rpc/Rpc"
+import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
+import { fail, isAnswer, reasonIn } from "../../messages/answers.ts"
+import * as CallIds from "../../messages/callIds.ts"
+import * as Errors from "../../messages/errors.ts"
+import { CurrentOrigin, noOrigin, type Run, selfCall } from "../../messages/origin.ts"
+import * as Requests from "../../messages/requests.ts"
+import { monotonicNow } from "../../monotonicNow.ts"
+import { type DurableActivation, type Lookup, repeat } from "../activation.ts"
+import { type Change, Draft } from "../state/draft.ts"
+import type { Editors } from "../state/state.ts"
+import * as Receipts from "./receipts.ts"
+
+/** The result of a call. The type omits the errors of handlers, because this module passes them on unchanged. */
+export type Result = Effect.Effect<unknown, PersistenceError>
+type Ending = Exit.Exit<unknown, PersistenceError>
+
+/**
+ * Returns the codecs of one RPC. Their types omit the services that the schemas need. This is safe, because the type of
+ * `toLayer` requires these services, so the context of a handler has them.
+ */
+export const codecsOf = (rpc: Rpc.AnyWithProps) => {
+  const jsonOf = <A>(schema: Schema.Top) => Schema.toCodecJson(schema as Schema.Codec<A, unknown>)
+  const reply = Schema.fromJsonString(jsonOf<Ending>(Rpc.exitSchema(rpc)))
+  const encodePayload = Schema.encodeEffect(jsonOf<unknown>(rpc.payloadSchema))
+  const toRequest = Requests.make(rpc)
+  return {
+    encodeReply: Schema.encodeEffect(reply),
+    decodeReply: Schema.decodeEffect(reply),
+    fingerprint: ({ headers, payload }: { readonly headers: Headers.Headers; readonly payload: unknown }) =>
+      Effect.map(Effect.orDie(encodePayload(payload)), (json) => toRequest(json, headers[CallIds.schemaHeader]))
+  }
+}
+
+export interface Call {
+  readonly codecs: ReturnType<typeof codecsOf>
+  readonly headers: Headers.Headers
+  readonly payload: unknown
+  /** The monotonic time at which the call has reached this runner. */
+  readonly arrivedAt: number
+  readonly handler: Result
+}
+
+/**
+ * Whether a call has failed because the store is unavailable or too slow. Such a result says nothing about the state
+ * and cannot be stored, so it does not wait at the gate.
+ */
+const isOutage = (exit: Ending): boolean => {
+  const reason = Exit.isFailure(exit) ? reasonIn(exit.cause) : undefined
+  return reason?._tag === "Overloaded" || reason?._tag === "StoreUnavailable"
+}
+
+/**
+ * Runs `effect` in a turn. The effect returns a second effect, which runs after the turn has ended. So a call can wait
+ * for the store while the next handlers run, and one commit can carry many calls.
+ */
+const inTurn = <S, T, E>(
+  { host, key: entity, turns }: DurableActivation<S, T, E>,
+  effect: Effect.Effect<Result>,
+  isRepeat = false
+): Result => {
+  const duration = host.definition.timeout
+  const late = () => isRepeat ? new Errors.CallExpired({ entity, kind: "Busy" }) : new Errors.EntityBusy({ entity })
+  const limit = Effect.timeoutOrElse({ duration, orElse: () => fail(late()) })
+  return Effect.flatten(turns.run(effect, limit))
+}
+
+/** Waits until the running handler has ended, and until all changes are stored. */
+const awaitCommitted = <S, T, E>(activation: DurableActivation<S, T, E>) =>
+  inTurn(activation, Effect.sync(activation.gate))
+
+/**
+ * Fails a call that may have killed its runners. This function does not load the entity, because the load itself may
+ * kill a runner.
+ */
+export const refuseFatal = (entity: string, tag: string): Result =>
+  Effect.andThen(
+    Effect.logWarning(
+      `two runners have died while they ran a call of ${tag} to ${entity}. ` +
+        `Check whether its handler kills or blocks the process`
+    ),
+    fail(new Errors.CallExpired({ entity, kind: "Fatal" }))
+  )
+
+/** Runs a handler that uses `Rpc.fork`. Such a handler takes no turn, and so cannot change the state. */
+export const runForked = <S, T, E>(activation: DurableActivation<S, T, E>, handler: Result): Result =>
+  Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(awaitCommitted(activation), exit))
+
+export const runStream = <S, T, E>(
+  activation: DurableActivation<S, T, E>,
+  stream: Stream.Stream<unknown, PersistenceError>
+) => {
+  const gated = stream.pipe(
+    Stream.provideService(CurrentOrigin, noOrigin),
+    Stream.catch((error) => Stream.fromEffect(Effect.andThen(awaitCommitted(activation), Effect.fail(error)))),
+    Stream.mapArrayEffect((elements) => Effect.as(awaitCommitted(activation), elements)),
+    Stream.onEnd(awaitCommitted(activation)),
+    Stream.interruptWhen(activation.awaitLoss)
+  )
+  // Refuse a stream that a call handler opens to its own entity, because it would wait forever for the turn. The stream
+  // recognizes this case by `CurrentOrigin`, which names the running handler, and which the stream inherits from a
+  // caller in this process.
+  return Stream.onStart(
+    gated,
+    CurrentOrigin.use(({ run }) => run?.occupies === activation.key ? selfCall(activation.key) : Effect.void)
+  )
+}
+
+export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: Editors<S>) => {
+  const { host, key: entity } = activation
+  const { clock, definition, store } = host
+
+  const runHandler = (handler: Result, draft: Draft<S>) =>
+    Effect.suspend(() => {
+      const run: Run = { occupies: entity }
+      editors.set(run, {
+        get: Effect.sync(() => draft.value),
+        edit: (operation) => Effect.sync(() => operation(draft))
+      })
+      return Effect.ensuring(
+        Effect.provideService(handler, CurrentOrigin, { run }),
+        Effect.sync(() => {
+          editors.delete(run)
+          run.occupies = undefined
+        })
+      )
+    })
+
+  /** Returns the result of the handler, with its change if it has succeeded. */
+  const attempt = Effect.fnUntraced(function*(handler: Result, isRepeat: boolean) {
+    const draft = new Draft(activation.current())
+    const value = yield* runHandler(handler, draft)
+    if (Deferred.isDeferred(value)) {
+      return yield* Effect.die(new Error(`a handler of ${entity} has returned a Deferred`))
+    }
+    if (!draft.isChanged) return { value, change: undefined }
+    if (host.uncommitted >= definition.maxUncommitted && store.writes.isSlowOrFailing()) {
+      // `Overloaded` promises that the call has changed nothing. For a repeat, report `StoreUnavailable` (an unknown
+      // result) instead, because an earlier attempt of the call can still arrive and change the state.
+      return yield* fail(isRepeat ? new Errors.StoreUnavailable({ entity }) : new Errors.Overloaded({ entity }))
+    }
+    const change: Change<S> | Errors.TooLarge = draft.finish(definition, entity, store.newId)
+    return change instanceof Errors.TooLarge ? yield* fail(change) : { value, change }
+  })
+
+  const replay = ({ codecs }: Call, reply: string): Result =>
+    Effect.flatten(Effect.catch(
+      codecs.decodeReply(reply),
+      ({ message }) => fail(new Errors.Unreadable({ entity, part: "reply", problem: message }))
+    ))
+
+  const runOnce = Effect.fnUntraced(
+    function*(call: Call, id: CallIds.CallId | undefined, key?: string, lookup?: Lookup) {
+      if (activation.isLost()) return yield* repeat
+      if (id !== undefined) {
+        const age = (id.age ?? 0) + monotonicNow(clock) - call.arrivedAt
+        const reply = age > definition.callRetention ? null : activation.calls.find(id)
+        if (reply === null) return yield* fail(new Errors.CallExpired({ entity, kind: "Forgotten" }))
+        if (reply !== undefined) return yield* replay(call, reply)
+      }
+
+      const request = key === undefined ? "" : yield* call.codecs.fingerprint(call)
+      const earlier = key === undefined ? undefined : yield* Receipts.findReply(activation, key, lookup!, request)
+      if (earlier !== undefined) return yield* replay(call, earlier)
+
+      const isRepeat = id?.age !== undefined
+      const ended = yield* Effect.exit(attempt(call.handler, isRepeat))
+      const exit: Ending = Exit.map(ended, ({ value }) => value)
+      const change = Exit.isSuccess(ended) ? ended.value.change : undefined
+      if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) {
+        yield* Effect.logError(`a call to ${entity} has failed with a defect`, exit.cause)
+      }
+      if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit
+      // A call that has changed nothing needs a record only if it is a repeat or has an idempotency key. In these two
+      // cases, another attempt of the same call can arrive later. Without a record, that attempt would run the handler
+      // again, and could change the state although the caller already has this result.
+      if (change === undefined && !isRepeat && key === undefined) return yield* exit
+
+      const reply = isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null
+      const receipt = key && reply !== null ? Receipts.make(key, request, reply) : undefined
+      if (reply !== null || isRepeat) activation.commit({ change, call: id && { id, reply }, receipt })
+      return yield* exit
+    }
+  )
+
+  const run = (call: Call, key?: string, lookup?: Lookup): Result => {
+    const id = CallIds.readId(call.headers)
+    const turn = Effect.map(
+      Effect.exit(runOnce(call, id, key, lookup)),
+      (exit): Result => isOutage(exit) ? exit : Effect.andThen(activation.gate(), exit)
+    )
+    return inTurn(activation, turn, id?.age !== undefined)
+  }
+
+  return (call: Call): Result =>
+    Effect.withFiber((fiber) => {
+      const key = CallIds.readKey(call.headers, fiber.getRef(CurrentOrigin))
+      return key === undefined ? run(call) : Effect.acquireUseRelease(
+        Effect.sync(() => Receipts.lookUp(activation, key)),
+        (lookup) => run(call, key, lookup),
+        ({ end }) => Effect.asVoid(end)
+      )
+    })
+}

@@ -1,0 +1,63 @@
+/**
+ * Decides whether a call with an idempotency key has run before. Such a call leaves a **receipt** in the store, with
+ * its reply and a fingerprint of its request. The id of the receipt is the key.
+ */
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import { fail } from "../../messages/answers.ts"
+import { KeyReused, TooLarge } from "../../messages/errors.ts"
+import * as Requests from "../../messages/requests.ts"
+import { exceeds, maxIdSize, sizeOf } from "../../names.ts"
+import type { DurableActivation, Lookup } from "../activation.ts"
+import { readPart } from "../state/format.ts"
+import { isTimerKey } from "../timers/timerCalls.ts"
+
+const Value = Schema.Struct({
+  reply: Schema.String,
+  /** Hashes of the RPC and its payload, which reveal if a key is reused for another request (see `requests.ts`). */
+  request: Schema.String
+})
+const decode = Schema.decodeSync(Schema.fromJsonString(Value))
+
+export const make = (id: string, request: string, reply: string) => ({
+  id,
+  value: JSON.stringify({ reply, request } satisfies typeof Value.Type)
+})
+
+/**
+ * Starts the search for a receipt. Call this function before the call waits for other handlers of its entity, so that
+ * the searches of all waiting calls can share one query.
+ */
+export const lookUp = <S, T, E>({ findReceipt, key: entity }: DurableActivation<S, T, E>, id: string): Lookup =>
+  exceeds(id, maxIdSize)
+    ? { value: fail(new TooLarge({ entity, part: "id", size: sizeOf(id), limit: maxIdSize })), end: Effect.void }
+    : findReceipt(id)
+
+/**
+ * Returns the reply of the earlier call, if there was one. Run it while the call has exclusive access to the entity.
+ */
+export const findReply = Effect.fnUntraced(function*<S, T, E>(
+  activation: DurableActivation<S, T, E>,
+  id: string,
+  lookup: Lookup,
+  request: string
+) {
+  const entity = activation.key
+  const value = yield* lookup.value
+  if (value === undefined) return undefined
+  const receipt = yield* readPart(entity, "reply", () => decode(value))
+  if (!isTimerKey(id)) {
+    const isSame = Requests.isSame(receipt.request, request)
+    return isSame ? receipt.reply : yield* fail(new KeyReused({ entity, key: id.slice(id.indexOf(":") + 1) }))
+  }
+  // If a timer sends another payload, only warn. `KeyReused` would fail the timer forever, even if only a timestamp in
+  // the payload differs.
+  if (!Requests.isSame(receipt.request, request)) {
+    yield* Effect.logWarning(
+      `a timer has repeated its call to ${entity} with a different payload. The entity ignores the new payload`
+    )
+  }
+  // Renew the receipt in each attempt, because a timer can keep failing for longer than a receipt is retained.
+  activation.commit({ receipt: { id, value } })
+  return receipt.reply
+})

@@ -1,0 +1,84 @@
+/**
+ * The calls that an entity must not run again, with their replies. They are stored in the column `calls` of its row.
+ *
+ * A calling process numbers its calls, and gives each open call a **slot**. It reuses a slot only after the call in it
+ * has ended, so the entity has to keep only the last call of each slot.
+ */
+import { StoredRecords } from "@effect-gossip/core/internal"
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import type { CallId } from "../../messages/callIds.ts"
+
+interface Call {
+  readonly number: number
+  /** `null` means that the call has ended, but its reply is not kept. */
+  reply: string | null
+}
+
+interface Caller {
+  /** The entity may forget the caller at this time, by the store's clock. */
+  readonly expires: number
+  /** The caller no longer waits for calls with a lower number. */
+  readonly oldest: number
+  /** The last call of each slot, from the oldest to the newest. */
+  readonly slots: Map<number, Call>
+}
+
+const Slot = Schema.Tuple([Schema.Int, Schema.Struct({ number: Schema.Int, reply: Schema.NullOr(Schema.String) })])
+const Stored = Schema.Array(Schema.Tuple([Schema.String, Schema.Int, Schema.Int, Schema.Array(Slot)]))
+const parse = StoredRecords.parseKeepingUnknownFields(Stored)
+
+export class RecentCalls {
+  /** The callers by name. The one that has called most recently comes last. */
+  readonly #callers = new Map<string, Caller>()
+
+  /** Throws if the text is invalid. */
+  constructor(text: string | null) {
+    for (const [name, expires, oldest, slots] of text === null ? [] : Result.getOrThrow(parse(text))) {
+      this.#callers.set(name, { expires, oldest, slots: new Map(slots) })
+    }
+  }
+
+  /**
+   * Returns the stored reply of a call. Returns `undefined` for a new call, and `null` for an old call whose reply is
+   * not kept.
+   */
+  find({ caller: name, number, slot }: CallId): string | null | undefined {
+    const caller = this.#callers.get(name)
+    if (caller === undefined) return undefined
+    const last = caller.slots.get(slot)
+    if (last?.number === number) return last.reply
+    return number < Math.max(caller.oldest, last?.number ?? 0) ? null : undefined
+  }
+
+  add(call: CallId, reply: string | null, expires: number): void {
+    const former = this.#callers.get(call.caller)
+    const slots = former?.slots ?? new Map<number, Call>()
+    slots.delete(call.slot)
+    slots.set(call.slot, { number: call.number, reply })
+    this.#callers.delete(call.caller)
+    this.#callers.set(call.caller, { expires, oldest: Math.max(call.oldest, former?.oldest ?? 0), slots })
+  }
+
+  /** Forgets expired callers and ended calls. Keeps the newest replies, up to `maxLength` characters. */
+  prune(now: number, maxLength: number): void {
+    for (const [name, { expires }] of this.#callers) if (expires <= now) this.#callers.delete(name)
+    let length = 0
+    for (const { oldest, slots } of [...this.#callers.values()].reverse()) {
+      for (const [slot, call] of [...slots].reverse()) {
+        const total = length + (call.reply?.length ?? 0)
+        if (call.number < oldest) slots.delete(slot)
+        else if (total > maxLength) call.reply = null
+        else length = total
+      }
+    }
+  }
+
+  encode(): string {
+    const stored: typeof Stored.Type = Array.from(
+      this.#callers,
+      ([name, { expires, oldest, slots }]) => [name, expires, oldest, [...slots]]
+    )
+    return JSON.stringify(stored)
+  }
+}

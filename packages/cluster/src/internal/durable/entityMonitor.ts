@@ -1,0 +1,126 @@
+/**
+ * Shows one type of durable entities in metrics, spans and the status. The ids of single entities appear only in spans
+ * and in the log.
+ */
+import { Clock } from "effect/Clock"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Effect from "effect/Effect"
+import { constVoid } from "effect/Function"
+import * as Metric from "effect/Metric"
+import { reasonOf } from "../messages/errors.ts"
+import { monotonicNow } from "../monotonicNow.ts"
+import { idOf, keyOf } from "../names.ts"
+import { CurrentNode } from "../shards/placement.ts"
+import * as Metrics from "./metrics.ts"
+import type { OverdueTimers } from "./overdueTimers.ts"
+import type { StoredTimer } from "./state/row.ts"
+import type { WatchedStore } from "./watchedStore.ts"
+
+/**
+ * After a row has failed to decode, the node reports the problem `UnreadableEntities` for this many milliseconds. It
+ * logs at most one such row in this time.
+ */
+const problemTime = 60_000
+
+/**
+ * Describes the row of an entity for the command `effect-gossip where`. The timeout is below the 5 s for which that
+ * command waits. The query neither creates a row, nor takes it from its owner.
+ */
+const inspect = Effect.fnUntraced(
+  function*(store: WatchedStore, key: string) {
+    const row = yield* Effect.timeout(store.inspect(key), "2 seconds")
+    if (row === undefined || row.isEmpty) return { status: "Empty" }
+    const readAt = (yield* Clock).currentTimeMillisUnsafe()
+    return { status: "Stored", version: row.version, size: row.size, nextTimerAt: row.wake, readAt }
+  },
+  Effect.orElseSucceed(() => ({ status: "StoreUnavailable" }))
+)
+
+export const make = Effect.fnUntraced(function*(
+  type: string,
+  store: WatchedStore,
+  overdue: OverdueTimers,
+  countActive: () => number
+) {
+  const clock = yield* Clock
+  const node = yield* CurrentNode
+  const context = yield* Effect.context<never>()
+  const countOverdue = yield* overdue.add(type)
+  const totals = { commits: 0, commitMillis: 0, refusedWrites: 0 }
+  const unreadable = { seenAt: -Infinity, loggedAt: -Infinity }
+
+  const attributes = { type, ...node && { node: node.id } }
+  const register = <State>(metric: Metric.Metric<number, State>, get: () => State) =>
+    Metric.registerUnsafe(Metric.withAttributes(metric, attributes), context, {
+      get,
+      update: constVoid,
+      modify: constVoid
+    })
+  const registrations = [
+    register(Metrics.active, () => ({ value: countActive() })),
+    register(Metrics.overdueTimers, () => ({ value: countOverdue() })),
+    register(Metrics.refusedWrites, () => ({ count: totals.refusedWrites, incremental: true }))
+  ]
+  const commitTime = Metric.withAttributes(Metrics.commitTime, attributes)
+  yield* Effect.addFinalizer(() =>
+    Effect.sync(() => {
+      for (const registration of registrations) registration.remove()
+      Metric.removeUnsafe(commitTime, context)
+    })
+  )
+
+  if (node !== undefined) {
+    const { id, status } = node
+    const row = () => ({ type, active: countActive(), overdueTimers: countOverdue(), ...totals })
+    yield* status.add(Effect.sync(() => ({ entities: [row()] })))
+    yield* status.addLookup(`stored-entity:${type}`, (entityId) => inspect(store, keyOf(type, entityId)))
+    const problem = {
+      nodes: [id],
+      about: type,
+      message: `Stored data of ${type} does not decode or has a newer version, so the calls to these entities fail.`,
+      remedy: "Find an entity and its error in the log of this node, and deploy the newer code or a migration."
+    }
+    yield* status.addProblems(
+      { kind: "UnreadableEntities", severity: "Warning" },
+      () => monotonicNow(clock) - unreadable.seenAt < problemTime ? [problem] : []
+    )
+  }
+
+  const noteUnreadable = (error: PersistenceError) => {
+    const reason = reasonOf(error)
+    if (reason?._tag !== "Unreadable" && reason?._tag !== "NewerVersion") return Effect.void
+    unreadable.seenAt = monotonicNow(clock)
+    if (unreadable.seenAt - unreadable.loggedAt < problemTime) return Effect.void
+    unreadable.loggedAt = unreadable.seenAt
+    return Effect.logWarning(reason.message)
+  }
+
+  const inSpan = <A, E, R>(name: string, key: string, facts: Record<string, number>, effect: Effect.Effect<A, E, R>) =>
+    Effect.withSpan(effect, name, {
+      root: true,
+      attributes: { "entity.type": type, "entity.id": idOf(key), ...facts },
+      captureStackTrace: false
+    })
+
+  return {
+    /** Counts the answer of the store to a write. `askedAt` is a time of the monotonic clock. */
+    onWrite: (isWritten: boolean, askedAt: number): void => {
+      if (!isWritten) {
+        totals.refusedWrites++
+        return
+      }
+      const millis = monotonicNow(clock) - askedAt
+      totals.commits++
+      totals.commitMillis += millis
+      commitTime.updateUnsafe(millis, context)
+    },
+    traceLoad: <A, R>(key: string, load: Effect.Effect<A, PersistenceError, R>) =>
+      inSpan("DurableEntity.load", key, { "entities.active": countActive() }, Effect.tapError(load, noteUnreadable)),
+    traceTimer: <A, E, R>(key: string, timer: StoredTimer, attempt: Effect.Effect<A, E, R>) => {
+      const facts = { "timer.late_ms": clock.currentTimeMillisUnsafe() - timer.at, "timer.failures": timer.failures }
+      return overdue.track(key, timer, inSpan("DurableEntity.timer", key, facts, attempt))
+    }
+  }
+})
+
+export type EntityMonitor = Effect.Success<ReturnType<typeof make>>

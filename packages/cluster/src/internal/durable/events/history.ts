@@ -1,0 +1,81 @@
+/**
+ * Serves the stored state and the events of an entity to its followers, which are the readers of `follow` and `states`.
+ * `feed.ts` is the followers' side.
+ *
+ * Events have the positions 1, 2, 3 and so on. A follower names a position with a **cursor**, such as `<epoch>-17`. The
+ * epoch is a unique id of the entity's row, so a cursor never matches a row that was created later.
+ */
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import type { StoredEvent } from "../../../EntityStore.ts"
+import type { Page } from "../../messages/protocol.ts"
+import type { DurableActivation } from "../activation.ts"
+import type { History } from "../state/row.ts"
+
+const maxEvents = 256
+
+/** A page (one batch of events for a follower) takes no further event once it has this many characters. */
+const maxLength = 128 * 1024
+
+/** Returns the cursor of a position. The cursor "0" needs no epoch, because it stands for no event. */
+const cursorOf = ({ epoch }: History, position: number): string => position === 0 ? "0" : `${epoch}-${position}`
+
+/** Returns the position of a cursor, or `undefined` if it is invalid, of a former row, or outside the history. */
+const positionOf = (history: History, cursor: string): number | undefined => {
+  const position = Number(cursor.slice(cursor.lastIndexOf("-") + 1))
+  const isKept = Number.isInteger(position) && position >= history.trimmed && position <= history.last
+  return isKept && cursorOf(history, position) === cursor ? position : undefined
+}
+
+const pageOf = (history: History, stored: ReadonlyArray<StoredEvent>): Page => {
+  const events = []
+  let length = 0
+  for (const { position, value } of stored) {
+    if (length >= maxLength || events.length >= maxEvents) break
+    events.push({ cursor: cursorOf(history, position), value })
+    length += value.length
+  }
+  const after = stored[0] === undefined ? history.last : stored[0].position - 1
+  return { after: cursorOf(history, after), events, head: cursorOf(history, history.last) }
+}
+
+export const snapshot = <S, T, E>(activation: DurableActivation<S, T, E>) => {
+  const { history, state } = activation.stored()
+  return { cursor: cursorOf(history, history.last), state: JSON.stringify(state.stored) }
+}
+
+/**
+ * Whether a new follower may start after a cursor. A deletion of the entity counts as an event. The follower may get
+ * the last deletion, but no event before it.
+ *
+ * For example, if an entity has two events and then its deletion, the positions 2 and 3 pass, but 0 and 1 do not.
+ */
+export const canStartAfter = <S, T, E>(activation: DurableActivation<S, T, E>, cursor: string): boolean => {
+  const { history } = activation.stored()
+  const position = positionOf(history, cursor)
+  return position !== undefined && position + 1 >= history.deleted
+}
+
+export const read = Effect.fnUntraced(
+  function*<S, T, E>(activation: DurableActivation<S, T, E>, cursor: string | null) {
+    const { host: { definition, store }, key } = activation
+    const { history } = activation.stored()
+    const after = cursor === null ? Math.max(history.trimmed, history.deleted) : positionOf(history, cursor)
+    if (after === undefined) return null
+    if (after === history.last) return pageOf(history, [])
+    const events = yield* store.events(
+      { key, after, limit: Math.min(maxEvents, history.last - after), maxLength },
+      definition.timeout
+    )
+    // Check that the first event is still there, because a newer commit may have trimmed the history during the query.
+    if (cursor !== null && events[0]?.position !== after + 1) return null
+    return pageOf(history, events.filter(({ position }) => position <= history.last))
+  }
+)
+
+export const watch = <S, T, E>(activation: DurableActivation<S, T, E>): Stream.Stream<Page> =>
+  activation.commits().pipe(
+    Stream.changesWith((a, b) => a.row.history.last === b.row.history.last && a.row.state === b.row.state),
+    Stream.map(({ events, row }) => pageOf(row.history, events)),
+    Stream.interruptWhen(activation.awaitLoss)
+  )

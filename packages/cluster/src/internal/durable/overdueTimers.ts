@@ -1,0 +1,97 @@
+/**
+ * Counts the durable entities whose timers are late. It queries the store, so the count does not depend on the code
+ * that runs the timers. Through this query, an idle runner also notices that its store is unavailable.
+ */
+import { Clock } from "effect/Clock"
+import { Sharding } from "effect/cluster/Sharding"
+import * as Effect from "effect/Effect"
+import { escapeType, typeOf } from "../names.ts"
+import { CurrentNode, storedShard } from "../shards/placement.ts"
+import { atOnce, dueAt, type StoredTimer } from "./state/row.ts"
+import type { FailingTimers } from "./timers/failingTimers.ts"
+import type { WatchedStore } from "./watchedStore.ts"
+
+/** Milliseconds between two counts. A timer also counts as late once it is overdue by this much. */
+const interval = 5000
+const limit = 1000
+
+/**
+ * Number of successive counts with late timers after which the node reports a problem. One count is not enough, because
+ * timers are late for a moment after a restart.
+ */
+const lateCountThreshold = 3
+
+export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: FailingTimers) {
+  const clock = yield* Clock
+  const sharding = yield* Sharding
+  const node = yield* CurrentNode
+  const types = new Map<string, { readonly type: string; count: number; streak: number }>()
+  /**
+   * The running timers that have started in time. They must not count as late, although their rows keep the old due
+   * time until they commit.
+   */
+  const startedInTime = new Set<{ readonly key: string; readonly at: number }>()
+
+  /**
+   * The rows in which the previous count has found an outbox timer, which is a timer without a due time. Such a row is
+   * late if two counts in a row find it.
+   */
+  let outboxes = new Set<string>()
+
+  const count = Effect.gen(function*() {
+    const shards = node?.shards.filter(sharding.hasShardId).map((shard) => storedShard(node, shard)) ?? []
+    const until = Math.floor(clock.currentTimeMillisUnsafe() - interval)
+    const running = new Set(Array.from(startedInTime, ({ at, key }) => `${at} ${key}`))
+    const query = { types: [...types.keys()], shards, until, after: undefined, limit: limit + running.size }
+    const rows = shards.length === 0 || types.size === 0 ? [] : yield* store.due(query)
+    const waiting = rows.filter(({ key, wake }) => !running.has(`${wake} ${key}`))
+    const late = waiting.filter(({ key, wake }) => wake !== atOnce || outboxes.has(key)).slice(0, limit)
+    outboxes = new Set(waiting.filter(({ wake }) => wake === atOnce).map(({ key }) => key))
+    for (const [name, entry] of types) {
+      const own = late.filter(({ key }) => typeOf(key) === name)
+      entry.count = own.length
+      // Ignore entities that fail to load, because they are reported as another problem.
+      entry.streak = own.some(({ key }) => failing.get(key) === undefined) ? entry.streak + 1 : 0
+    }
+  })
+
+  if (node !== undefined) {
+    yield* count.pipe(
+      Effect.timeout(2 * interval),
+      Effect.exit,
+      Effect.delay(interval),
+      Effect.forever,
+      Effect.forkScoped
+    )
+    yield* node.status.addProblems(
+      { kind: "TimersOverdue", severity: "Warning" },
+      () =>
+        [...types.values()].filter(({ streak }) => streak >= lateCountThreshold && !store.isFailing()).map((
+          { type }
+        ) => ({
+          nodes: [node.id],
+          about: type,
+          message: `Timers of ${type} keep starting more than ${interval / 1000} s late.`,
+          remedy: "Check the commit time and the load of the runners, and look for slow handlers."
+        }))
+    )
+  }
+
+  return {
+    /** Counts the entities of a type until the scope closes. Returns a function that reads their number. */
+    add: Effect.fnUntraced(function*(type: string) {
+      const entry = { type, count: 0, streak: 0 }
+      types.set(escapeType(type), entry)
+      yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(escapeType(type))))
+      return () => entry.count
+    }),
+    track: <A, E, R>(key: string, timer: StoredTimer, attempt: Effect.Effect<A, E, R>) =>
+      Effect.suspend(() => {
+        const entry = { key, at: dueAt(timer) }
+        if (clock.currentTimeMillisUnsafe() - timer.at < interval) startedInTime.add(entry)
+        return Effect.ensuring(attempt, Effect.sync(() => startedInTime.delete(entry)))
+      })
+  }
+})
+
+export type OverdueTimers = Effect.Success<ReturnType<typeof make>>

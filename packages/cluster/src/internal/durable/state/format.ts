@@ -1,0 +1,75 @@
+/** Converts a state, a timer or an event to JSON with a version, and back. */
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Effect from "effect/Effect"
+import * as Predicate from "effect/Predicate"
+import * as Schema from "effect/Schema"
+import { fail } from "../../messages/answers.ts"
+import { NewerVersion, Unreadable } from "../../messages/errors.ts"
+import type { Versions } from "../models.ts"
+
+export const Versioned = Schema.Struct({ version: Schema.Int, data: Schema.Unknown })
+export type Versioned = typeof Versioned.Type
+
+export interface Format<A> {
+  /** Returns JSON in the newest version. Throws if the value does not match the schema. */
+  readonly toJson: (value: A) => unknown
+  /** Converts JSON from the newest version to the one that this code stores. */
+  readonly toStored: (json: unknown) => Versioned
+  /**
+   * Migrates stored data to the newest version, and decodes it. The result also has the migrated JSON, which still
+   * contains the fields that the schema does not know.
+   */
+  readonly read: (entity: string, stored: Versioned) => Effect.Effect<{ value: A; json: unknown }, PersistenceError>
+}
+
+/** Returns a deep copy. Migrations get a copy, because they may modify their argument. */
+const copy = (json: unknown): unknown => JSON.parse(JSON.stringify(json))
+
+/** Runs a function that throws if stored data is invalid. */
+export const readPart = <A>(entity: string, part: Unreadable["part"], read: () => A) =>
+  Effect.catchDefect(Effect.sync(read), (error) => {
+    const problem = Schema.isSchemaError(error) ? error.message.replaceAll(/\n\s*/g, " ") : String(error)
+    return fail(new Unreadable({ entity, part, problem }))
+  })
+
+/** Freezes arrays and plain objects deeply. Instances of classes are not frozen, because they can contain caches. */
+const freeze = <A>(value: A): A => {
+  const isPlainObject = Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype
+  const canFreeze = Array.isArray(value) || isPlainObject
+  if (canFreeze) Object.values(Object.freeze(value) as object).forEach(freeze)
+  return value
+}
+
+/** Returns a function that creates a frozen copy of a value. It throws if the value does not match the schema. */
+export const copies = <A>(schema: Schema.Codec<A, unknown>, value: A): () => A => {
+  const codec = Schema.fromJsonString(Schema.toCodecJson(schema))
+  const decode = Schema.decodeSync(codec)
+  let text: string | undefined
+  return () => {
+    text ??= Schema.encodeSync(codec)(value)
+    return freeze(decode(text))
+  }
+}
+
+export const make = <A>(
+  part: NewerVersion["part"],
+  schema: Schema.Codec<A, unknown>,
+  { migrations, write = migrations.length + 1 }: Versions = { migrations: [] }
+): Format<A> => {
+  const codec = Schema.toCodecJson(schema)
+  const decode = Schema.decodeUnknownSync(codec)
+  const known = migrations.length + 1
+  const unwritten = migrations.slice(write - 1)
+  return {
+    toJson: Schema.encodeSync(codec),
+    toStored: (json) => ({
+      version: write,
+      data: unwritten.reduceRight((data, step) => step.down?.(copy(data)), json)
+    }),
+    read: (entity, { data, version }) =>
+      version > known ? fail(new NewerVersion({ entity, part, version, known })) : readPart(entity, part, () => {
+        const json = migrations.slice(version - 1).reduce((older, step) => step.up(copy(older)), data)
+        return { value: decode(json), json }
+      })
+  }
+}

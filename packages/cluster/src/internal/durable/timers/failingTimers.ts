@@ -1,0 +1,69 @@
+/**
+ * Tracks the timers that keep failing. Computes the pause before their next attempt, and reports the problem
+ * `TimersFail` in the status of the node.
+ */
+import type { KernelStatus } from "@effect-gossip/core/internal"
+import { Clock } from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { monotonicNow } from "../../monotonicNow.ts"
+import { typeOf, unescape } from "../../names.ts"
+
+/** Returns the milliseconds until the next attempt: 1 s after the first failure, doubling up to 10 minutes. */
+export const pauseAfter = (failures: number): number => Math.min(1000 * 2 ** (failures - 1), 600_000)
+
+/** Number of failures after which the node reports a problem. */
+const failureThreshold = 3
+
+const maxEntries = 10_000
+
+/**
+ * An entry is dropped this many milliseconds after its next attempt was due. If the timer has not failed again by then,
+ * it is assumed to be cancelled, or to run on another runner.
+ */
+const gracePeriod = 30_000
+
+export interface Failure {
+  /** The key of the entity. */
+  readonly key: string
+  readonly failures: number
+  /** A time of the monotonic clock. */
+  readonly nextAttempt: number
+}
+
+export const make = Effect.fnUntraced(function*(node: { id: string; status: KernelStatus } | undefined) {
+  const clock = yield* Clock
+  /** The failures by name. A name is the id of a timer, or the key of an entity that fails to load. */
+  const entries = new Map<string, Failure>()
+
+  const prune = () => {
+    const now = monotonicNow(clock)
+    for (const [name, { nextAttempt }] of entries) if (nextAttempt + gracePeriod < now) entries.delete(name)
+  }
+
+  if (node !== undefined) {
+    yield* node.status.addProblems({ kind: "TimersFail", severity: "Warning" }, () => {
+      prune()
+      const failing = [...entries.values()].filter(({ failures }) => failures >= failureThreshold)
+      return [...new Set(failing.map(({ key }) => unescape(typeOf(key))))].map((type) => ({
+        nodes: [node.id],
+        about: type,
+        message: `Timers of ${type} have failed or not finished at least ${failureThreshold} times, ` +
+          "and run again with growing pauses.",
+        remedy: "Find the entities and their errors in the log of this node."
+      }))
+    })
+  }
+
+  return {
+    get: (name: string) => entries.get(name),
+    set: (name: string, key: string, failures: number, pause: number) => {
+      entries.delete(name)
+      const [oldest] = entries.keys()
+      if (oldest !== undefined && entries.size >= maxEntries) entries.delete(oldest)
+      entries.set(name, { key, failures, nextAttempt: monotonicNow(clock) + pause })
+    },
+    delete: (name: string) => entries.delete(name)
+  }
+})
+
+export type FailingTimers = Effect.Success<ReturnType<typeof make>>

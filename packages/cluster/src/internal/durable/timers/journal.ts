@@ -1,0 +1,84 @@
+/**
+ * Records the operations that one attempt of a timer applies to its entity. Other handlers can change the entity while
+ * the timer waits. The journal then applies the operations again, to a draft of the newer row.
+ *
+ * This would lose an update if an operation writes a value from an earlier read. For example, the timer reads `old = 1`
+ * and waits, a call sets the state to 5, and the timer then runs `update(() => old + 1)`. To detect this, the journal
+ * applies each operation both to the current state (5) and to the state that the timer has read (1). Here both results
+ * are 2, which shows that the operation ignores the call's change. With `update((n) => n + 1)`, the results would be 6
+ * and 2, and nothing would be lost.
+ */
+import * as Result from "effect/Result"
+import { Draft } from "../state/draft.ts"
+import type { Row } from "../state/row.ts"
+import { overwrites } from "./overwrites.ts"
+
+/** A state before and after an operation. */
+type Transition<S> = readonly [before: S, after: S]
+
+interface Entry<S> {
+  readonly operation: (draft: Draft<S>) => unknown
+  /** The operation's change to the state that the timer has read, or `undefined` if the timer has read nothing. */
+  readonly intended: Transition<S> | undefined
+}
+
+export class Journal<S> {
+  readonly #entries: Array<Entry<S>> = []
+  #draft: Draft<S> | undefined
+  /** The last state that the timer has read, with its own later changes. */
+  #known: { readonly value: S } | undefined
+  /** The change that each entry has made to the state in the newest draft, in the order of `#entries`. */
+  #actual: Array<Transition<S>> = []
+
+  /** Returns the draft with all operations so far. */
+  draftOn(row: Row<S>): Draft<S> {
+    if (this.#draft?.base === row) return this.#draft
+    const draft = new Draft(row)
+    this.#actual = this.#entries.map(({ operation }) => {
+      const before = draft.value
+      operation(draft)
+      return [before, draft.value]
+    })
+    this.#draft = draft
+    return draft
+  }
+
+  read(row: Row<S>): S {
+    const { value } = this.draftOn(row)
+    this.#known = { value }
+    return value
+  }
+
+  apply<A>(row: Row<S>, operation: (draft: Draft<S>) => A): A {
+    const draft = this.draftOn(row)
+    const before = draft.value
+    const result = operation(draft)
+    const actual: Transition<S> = [before, draft.value]
+    const known = this.#known
+    const intended = known && (known.value === before ? actual : this.#tryOn(row, known.value, operation))
+    this.#entries.push({ operation, intended })
+    this.#actual.push(actual)
+    // Remember the result as the state that the timer knows, because `update` returns it and so counts as a read.
+    if (intended !== undefined) this.#known = { value: intended[1] }
+    else if (draft.value !== before) this.#known = { value: draft.value }
+    return result
+  }
+
+  /** Whether the newest draft would undo a change of another handler. */
+  isStale(toJson: (value: S) => unknown): boolean {
+    // Fall back to the value itself if it does not encode. A state between two operations need not match its schema.
+    const json = (value: S) => Result.getOrElse(Result.try(() => toJson(value)), () => value)
+    return this.#actual.some(([found, written], index) => {
+      const [read, intended] = this.#entries[index]?.intended ?? [found, written]
+      if (read === found || (read === intended && found === written)) return false
+      return overwrites([json(read), json(intended), json(found), json(written)])
+    })
+  }
+
+  #tryOn(row: Row<S>, value: S, operation: Entry<S>["operation"]): Transition<S> {
+    const scratch = new Draft(row)
+    scratch.value = value
+    operation(scratch)
+    return [value, scratch.value]
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Detects a lost update: an operation of a timer that undoes a change which another handler has made while the timer
+ * was waiting.
+ *
+ * The check compares four versions of each part of the state. The versions are JSON, so a map is a list of pairs.
+ */
+import * as Arr from "effect/Array"
+import * as Equal from "effect/Equal"
+import { formatJson } from "effect/Formatter"
+import * as Predicate from "effect/Predicate"
+import { isList, type List, matchElements } from "../state/unknownFields.ts"
+
+/**
+ * The four versions of a part of the state:
+ *
+ * - `read` is the version that the timer has read.
+ * - `intended` is the result of the operation on `read`.
+ * - `found` is the current version, with the changes of other handlers.
+ * - `written` is the result of the operation on `found`.
+ *
+ * For example, `[1, 2, 5, 6]` is an increment that keeps the other change, and `[1, 2, 5, 2]` is a lost update.
+ */
+type Versions<A = unknown> = readonly [read: A, intended: A, found: A, written: A]
+
+const each = <A, B>([a, b, c, d]: Versions<A>, f: (version: A) => B): Versions<B> => [f(a), f(b), f(c), f(d)]
+
+const all = <A>(versions: Versions, is: (version: unknown) => version is A): versions is Versions<A> =>
+  versions.every(is)
+
+/**
+ * Returns the key that identifies an element of a list. This is the key of a map entry, or the `id` of an object. For
+ * an object without an `id`, it is the value of the first field, if that is a string.
+ */
+const keyOf = (element: unknown): string | undefined => {
+  if (isList(element)) return element.length === 2 ? formatJson(element[0]) : undefined
+  if (!Predicate.isObject(element)) return undefined
+  return element.id !== undefined ? formatJson(element.id) : Object.values(element).slice(0, 1).find(Predicate.isString)
+}
+
+/** Returns the elements of a list by their keys, or `undefined` if a key is missing or occurs twice. */
+const byKey = (list: List) => {
+  const elements = new Map(list.map((element) => [keyOf(element), element]))
+  return elements.size === list.length && !elements.has(undefined) ? elements : undefined
+}
+
+/**
+ * Checks lists whose elements have keys. For example, the timer has read `[a]`, finds `[a, b]`, and writes `[a]`. This
+ * is an overwrite, because the result shows no trace of the added element `b`.
+ *
+ * There are two kinds of trace: one of the added elements remains, or the result has a key that `intended` lacks. So an
+ * operation that limits the length of a list may drop some of the added elements.
+ */
+const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
+  const [read, intended, found, written] = maps
+  const added = [...found.keys()].filter((key) => !read.has(key))
+  const hasTrace = [...written.keys()].some((key) => !intended.has(key)) || added.some((key) => written.has(key))
+  if (added.length > 0 && !hasTrace) return true
+  const keys = new Set([...written.keys(), ...[...found.keys()].filter((key) => read.has(key))])
+  return [...keys].some((key) => overwrites(each(maps, (map) => map.get(key))))
+}
+
+/**
+ * Returns for each element of `after` its index in `before`. Two elements match if they are equal, or else if they have
+ * the same index.
+ */
+const match = (before: List, after: List) =>
+  matchElements(before, after, [
+    (element, index) => `${index} ${formatJson(element)}`,
+    (element) => formatJson(element),
+    (_, index) => String(index)
+  ])
+
+/** Returns each element of `after` with its former version, if it has one. */
+const stepsOf = (before: List, after: List) =>
+  match(before, after).map((index, place) => [before[index ?? -1], after[place]] as const)
+
+/**
+ * Checks lists whose elements have no keys. To check a single element, this function needs its four versions. So it
+ * pairs the operation's change to an element of `read` with its change to an element of `found`.
+ *
+ * If the operation changes the same number of elements in both lists, these changes are paired in order. Otherwise,
+ * `match` pairs the elements of the two results.
+ */
+const overwritesByPlace = ([read, intended, found, written]: Versions<List>): boolean => {
+  const [planned, done] = [stepsOf(read, intended), stepsOf(found, written)]
+  const changed = (steps: typeof done) => steps.filter(([before, after]) => !Equal.equals(before, after))
+  const pairs = changed(planned).length === changed(done).length
+    ? Arr.zip(changed(planned), changed(done))
+    : Arr.zip(match(intended, written).map((index) => planned[index ?? -1]), done)
+  return pairs.some(([a, b]) => a?.[0] !== undefined && b[0] !== undefined && overwrites([...a, ...b]))
+}
+
+const countElements = (list: List): ReadonlyMap<string, number> => {
+  const counts = new Map<string, number>()
+  for (const element of list) {
+    const text = formatJson(element)
+    counts.set(text, (counts.get(text) ?? 0) + 1)
+  }
+  return counts
+}
+
+/**
+ * Whether the operation brings back an element that another handler has removed. For example, the timer has read
+ * `["ann", "bob"]`, finds `["ann", "dee"]`, and merges both lists, which brings back `"bob"`.
+ *
+ * An element does not count if the operation also adds it to the list that the timer has read, because then the timer
+ * means to add it. A list that does not grow does not count either: in a list of counters, an element may reach an old
+ * value by chance.
+ */
+const restoresElement = (lists: Versions<List>): boolean => {
+  const [, , foundList, writtenList] = lists
+  if (writtenList.length <= foundList.length) return false
+  const [read, intended, found, written] = each(lists, countElements)
+  return [...read].some(([element, count]) => {
+    const isRestored = !found.has(element) && written.has(element)
+    return isRestored && intended.get(element) === count
+  })
+}
+
+/** Whether another handler has changed a part of the state, and the operation leaves no trace of that change. */
+export const overwrites = (versions: Versions): boolean => {
+  const [read, intended, found, written] = versions
+  if (Equal.equals(read, found)) return false
+  if (Equal.equals(intended, written)) return true
+  if (all(versions, isList)) {
+    const maps = each(versions, byKey)
+    if (all(maps, Predicate.isMap)) return overwritesByKey(maps)
+    return restoresElement(versions) || overwritesByPlace(versions)
+  }
+  if (!all(versions, Predicate.isObject)) return false
+  return Object.keys({ ...versions[0], ...versions[2] }).some((field) =>
+    overwrites(each(versions, (version) => version[field]))
+  )
+}

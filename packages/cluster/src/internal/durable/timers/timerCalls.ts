@@ -1,0 +1,82 @@
+/**
+ * Gives idempotency keys to the calls that one attempt of a timer makes to entities.
+ *
+ * A call is **answered** if it ends with a reply, or with an error of the called handler (a **refusal**). When a timer
+ * runs again, its calls should get the same answers, so that it takes the same branches. For example, a timer asks for
+ * a payment, is refused, refunds the buyer, and then fails. If the payment could succeed in the next attempt, the timer
+ * would have both paid and refunded.
+ *
+ * So a call keeps its key from one attempt to the next, unless the timer has failed with the refusal of that very call.
+ * Such a call gets a new key, because the stored refusal would otherwise fail each further attempt.
+ */
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import { isAnswer } from "../../messages/answers.ts"
+import type { CallingTimer } from "../../messages/origin.ts"
+import { escape } from "../../names.ts"
+import type { StoredTimer } from "../state/row.ts"
+
+const prefix = "timer:"
+
+export const isTimerKey = (key: string): boolean => key.startsWith(prefix)
+
+export class TimerCalls implements CallingTimer {
+  readonly #timer: StoredTimer
+  /** The number of calls to each target, which is one RPC of one entity. */
+  readonly #counts = new Map<string, number>()
+  /** The targets with a call that has ended without an answer. */
+  readonly #unanswered = new Set<string>()
+  /**
+   * The refusals that have arrived since the last call began. An earlier refusal is forgotten, because the timer has
+   * continued after it, and must get the same answer in the next attempt.
+   *
+   * The map's key is the name of the call: its target, and the number of earlier calls to that target.
+   */
+  readonly #lastErrors = new Map<string, unknown>()
+
+  constructor(timer: StoredTimer) {
+    this.#timer = timer
+  }
+
+  /** Makes a call. An error of the cluster becomes a defect, so that the handler cannot mistake it for a refusal. */
+  run<A, E>(call: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    this.#lastErrors.clear()
+    return Effect.catchIf(call, (error) => !isAnswer(Exit.fail(error)), Effect.die)
+  }
+
+  /** Makes a call whose key is derived from the timer's id, the RPC, and the number of earlier calls to this target. */
+  runWithKey<A, E>(entity: string, tag: string, send: (key: string) => Effect.Effect<A, E>): Effect.Effect<A, E> {
+    const target = `${entity} ${tag}`
+    // Fail the attempt if an earlier call to this target has an unknown result. This call can be a retry of that one or
+    // a new call, so neither the old key nor the next one is safe.
+    if (this.#unanswered.has(target)) {
+      return Effect.die(new Error(`an earlier call of ${tag} to ${entity} has no result, so the timer must run again`))
+    }
+    const number = this.#counts.get(target) ?? 0
+    this.#counts.set(target, number + 1)
+    const name = `${target} ${number}`
+    const { id, retries } = this.#timer
+    const call = this.run(send(`${prefix}${id}/${escape(tag)}/${number}/${retries?.[name] ?? 0}`))
+    return Effect.onError(call, (cause) =>
+      Effect.sync(() => {
+        if (isAnswer(Exit.failCause(cause))) this.#lastErrors.set(name, Cause.squash(cause))
+        else this.#unanswered.add(target)
+      }))
+  }
+
+  /**
+   * Returns the new value of the timer's field `retries` after the attempt has failed with `cause`. That field maps the
+   * name of a call to a retry number, which is part of the call's idempotency key.
+   *
+   * If the timer has failed with the same error object that its last call has returned, the retry number of that call
+   * rises by 1. The call then gets a new key in the next attempt, and so runs again.
+   */
+  retriesAfter(cause: Cause.Cause<unknown>): StoredTimer["retries"] {
+    const retries = { ...this.#timer.retries }
+    for (const [name, error] of this.#lastErrors) {
+      if (error === Cause.squash(cause)) retries[name] = (retries[name] ?? 0) + 1
+    }
+    return retries
+  }
+}

@@ -1,0 +1,77 @@
+/** Watches the operations of an entity store. It traces the commits, and raises a problem while the store fails. */
+import { Clock } from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import type { EntityStore } from "../../EntityStore.ts"
+import { monotonicNow } from "../monotonicNow.ts"
+import { CurrentNode } from "../shards/placement.ts"
+
+/** Milliseconds for which an operation must fail or hang until the node reports it. */
+const gracePeriod = 4000
+
+/** A failed operation no longer counts as failing if it is not tried again within this many milliseconds. */
+const failureRetention = 10_000
+
+export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
+  const clock = yield* Clock
+  const node = yield* CurrentNode
+  const checks: Array<() => boolean> = []
+
+  /**
+   * Wraps one operation, and tracks its failures. Each operation is tracked separately, because a database with a full
+   * disk, or a read-only standby server, still answers reads while writes fail.
+   */
+  const watch = <Args extends ReadonlyArray<unknown>, A, E>(operation: (...args: Args) => Effect.Effect<A, E>) => {
+    let running = 0
+    let failedAt = -Infinity
+    /** The start of the first attempt since the last success. */
+    let since = Infinity
+    const isInUse = () => running > 0 || monotonicNow(clock) - failedAt < failureRetention
+    checks.push(() => isInUse() && (running > 0 ? monotonicNow(clock) : failedAt) - since >= gracePeriod)
+    const end = (exit: Exit.Exit<A, E>) => {
+      running--
+      if (Exit.isSuccess(exit)) since = Infinity
+      else failedAt = monotonicNow(clock)
+    }
+    return (...args: Args) =>
+      Effect.suspend(() => {
+        since = Math.min(isInUse() ? since : Infinity, monotonicNow(clock))
+        running++
+        return Effect.onExit(operation(...args), (exit) => Effect.sync(() => end(exit)))
+      })
+  }
+
+  const isFailing = () => checks.some((check) => check())
+  if (node !== undefined) {
+    const problem = {
+      nodes: [node.id],
+      // The message omits the error, because that can contain data of the application.
+      message: "The entity store fails or does not answer, so durable entities cannot load, commit or run timers.",
+      remedy: "Check that the database runs, can be reached, and accepts writes."
+    }
+    yield* node.status.addProblems({ kind: "EntityStoreFails", severity: "Error" }, () => isFailing() ? [problem] : [])
+  }
+
+  const write: typeof store.write = (writes) =>
+    Effect.withSpan(
+      Effect.tap(
+        store.write(writes),
+        (keys) => Effect.annotateCurrentSpan("commits.refused", writes.length - keys.length)
+      ),
+      "DurableEntity.commit",
+      { root: true, attributes: { commits: writes.length }, captureStackTrace: false }
+    )
+
+  const { claim, due, events, receipts } = store
+  return {
+    ...store,
+    claim: watch(claim),
+    write: watch(write),
+    receipts: watch(receipts),
+    events: watch(events),
+    due: watch(due),
+    isFailing
+  }
+})
+
+export type WatchedStore = Effect.Success<ReturnType<typeof make>>

@@ -1,0 +1,56 @@
+/**
+ * The headers of a call to an entity: its idempotency key, and an id that stays the same when the cluster repeats the
+ * call. A durable entity uses them to recognize a call that it has already run.
+ *
+ * A client cannot know whether an entity is durable, so the calls to other entities get an id too. Effect's request id
+ * is not enough, because a client that repeats a call makes a new request, with a new request id (see `repeats.ts`).
+ */
+import type * as Headers from "effect/http/Headers"
+import { escape } from "../names.ts"
+import type { Origin } from "./origin.ts"
+
+export const idHeader = "gossip-call"
+export const ageHeader = "gossip-call-age"
+/**
+ * A repeated call has this header if two runners have died while they had the call. A durable entity refuses such a
+ * call, because it may kill each runner that starts it.
+ */
+export const fatalHeader = "gossip-call-fatal"
+export const keyHeader = "gossip-key"
+/** The fingerprint of the schema with which the caller has encoded the payload. It is sent with `keyHeader`. */
+export const schemaHeader = "gossip-key-schema"
+
+export interface CallId {
+  /** The process that calls. */
+  readonly caller: string
+  readonly number: number
+  /** The number of the caller's oldest open call to the same entity. */
+  readonly oldest: number
+  /**
+   * A number that no other open call of this caller to the same entity has. After the call has ended, a later call
+   * reuses the slot, as in the sessions of NFS 4.1 (RFC 8881, section 2.10.6). The entity keeps only the last reply of
+   * each slot, so it can forget replies even while an older call stays open.
+   */
+  readonly slot: number
+  /** Milliseconds since the start of the call, by the caller's clock. Only a repeat has an age. */
+  readonly age: number | undefined
+}
+
+const numberOf = (header: string | undefined) => header === undefined ? undefined : Number(header)
+
+export const readId = (headers: Headers.Headers): CallId | undefined => {
+  const [caller, number, oldest, slot] = headers[idHeader]?.split(" ") ?? []
+  if (caller === undefined) return undefined
+  const age = numberOf(headers[ageHeader])
+  return { caller, number: Number(number), oldest: Number(oldest), slot: Number(slot), age }
+}
+
+export const userKey = (key: string) => `key:${escape(key)}`
+
+/**
+ * Returns the idempotency key of a call, which is also the id of its stored reply (the receipt). Effect's test clients
+ * send no header. But under these clients a handler inherits the caller's context, so the key is read from `origin`,
+ * the part of that context in which `withKey` stores it.
+ */
+export const readKey = (headers: Headers.Headers, origin: Origin): string | undefined =>
+  headers[keyHeader] ?? (origin.key === undefined ? undefined : userKey(origin.key))

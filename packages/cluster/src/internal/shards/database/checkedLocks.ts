@@ -1,0 +1,175 @@
+/**
+ * Wraps the shard locks of another `RunnerStorage`, so that a slow database does not make the runner lose its shards.
+ *
+ * Effect Cluster uses one setting both as the interval at which it calls `refresh` to confirm its locks, and as the
+ * timeout of its calls for these locks. The interval must be short, such as 500 ms, so that entities stop soon after a
+ * lock is lost. But then a single query that takes 600 ms would stop all entities.
+ *
+ * So this module checks the locks in the background. Each successful **check** lets the runner use its locks for
+ * `lockTimeout`, counted from the start of the check. A regular `refresh` only compares that expiry time with the
+ * clock.
+ *
+ * A slow `acquire` also continues in the background after its timeout. The next `acquire` returns the locks that it has
+ * got.
+ */
+import * as Clock from "effect/Clock"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
+import type { RunnerStorage } from "effect/cluster/RunnerStorage"
+import type { ShardId } from "effect/cluster/ShardId"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Schedule from "effect/Schedule"
+import * as Semaphore from "effect/Semaphore"
+import { lockError, lockTimes } from "../../locks.ts"
+import { poll } from "./polling.ts"
+import type { Times } from "./times.ts"
+
+/** A lock that the storage has granted. Each grant is a new object, so a late answer cannot change a newer grant. */
+interface Grant {
+  readonly shard: ShardId
+  /**
+   * The expiry time on the monotonic clock, in milliseconds. An expired grant is never extended, because the runner may
+   * already have refused calls for the shard.
+   */
+  expiresAt: number
+  /**
+   * Whether `acquire` has returned the grant to Effect Cluster. This is false if the storage has answered only after
+   * the timeout of `acquire`. The next call of `acquire` can then return the grant.
+   */
+  isDelivered: boolean
+}
+
+/**
+ * A grant that arrives after the timeout of `acquire` is released if no further call of `acquire` returns it within
+ * this time.
+ */
+const deliveryTimeout = "2 seconds"
+
+const expire = (grants: Iterable<Grant>) => {
+  for (const grant of grants) grant.expiresAt = -Infinity
+}
+
+export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"], times: Times) {
+  const clock = yield* Clock.Clock
+  const scope = yield* Effect.scope
+  const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+
+  const grants = new Map<string, Grant>()
+  const acquiring = yield* Semaphore.make(1)
+  /**
+   * The address of this runner. The variable keeps its value after `unregister`, because stopping entities still need
+   * their locks.
+   */
+  let own: RunnerAddress | undefined
+  /** Until this time, the storage counts as available. */
+  let availableUntil = Infinity
+
+  const holds = (shard: ShardId) => now() < (grants.get(String(shard))?.expiresAt ?? -Infinity)
+  const grantsOf = (shards: ReadonlyArray<ShardId>) => shards.flatMap((shard) => grants.get(String(shard)) ?? [])
+
+  /** Extends the grants that the storage confirms, and ends the others. */
+  const check = Effect.fnUntraced(function*(address: RunnerAddress, asked: ReadonlyArray<Grant>) {
+    const until = now() + times.lockTimeout
+    const confirmed = yield* storage.refresh(address, asked.map(({ shard }) => shard)).pipe(
+      Effect.retry({ times: 5, schedule: Schedule.spaced("50 millis") }),
+      Effect.timeout(expiration),
+      Effect.onError(() =>
+        Effect.sync(() => {
+          availableUntil = -Infinity
+          expire(asked)
+        })
+      )
+    )
+    availableUntil = until
+    const kept = new Set(confirmed.map(String))
+    for (const grant of asked) {
+      const isKept = kept.has(String(grant.shard)) && now() < grant.expiresAt
+      grant.expiresAt = isKept ? Math.max(grant.expiresAt, until) : -Infinity
+    }
+  })
+
+  const checks = yield* poll(
+    Effect.suspend(() => own === undefined ? Effect.void : check(own, [...grants.values()])),
+    times.checkInterval
+  )
+
+  // Runs a call to the storage in a separate fiber, so that Effect Cluster's timeout does not interrupt it. After an
+  // interruption or an error, the SQL storage replaces its database session, and so loses all locks. An error can still
+  // occur, so it triggers an early check of the locks.
+  const detached = <A>(call: Effect.Effect<A, PersistenceError>) =>
+    Effect.flatMap(Effect.forkIn(Effect.onError(call, () => checks.runSoon), scope), Fiber.join)
+
+  const release = (address: RunnerAddress, shard: ShardId) =>
+    Effect.suspend(() => {
+      grants.delete(String(shard))
+      return detached(storage.release(address, shard))
+    })
+
+  const releaseUndelivered = Effect.fnUntraced(function*(address: RunnerAddress, granted: ReadonlyArray<Grant>) {
+    for (const grant of granted) {
+      if (grant.isDelivered || grants.get(String(grant.shard)) !== grant) continue
+      yield* Effect.ignore(release(address, grant.shard))
+    }
+  }, (effect) => Effect.delay(acquiring.withPermit(effect), deliveryTimeout))
+
+  const request = Effect.fnUntraced(function*(address: RunnerAddress, shards: ReadonlyArray<ShardId>) {
+    // If an earlier `acquire` has timed out and its grants have arrived since, send no request, so that this `acquire`
+    // returns those grants immediately. A new request could time out again, and leave them undelivered.
+    if (grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))) return
+    const expiresAt = now() + times.lockTimeout
+    const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
+    for (const grant of granted) grants.set(String(grant.shard), grant)
+    if (granted.length > 0) yield* Effect.forkIn(releaseUndelivered(address, granted), scope)
+  })
+
+  return {
+    holds,
+    release,
+    /** Starts the checks, which are also the runner's heartbeat. */
+    start: (address: RunnerAddress) => Effect.sync(() => {
+      own = address
+    }),
+    acquire: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
+      const asked = [...shards]
+      // Wait for the previous request here, where a timeout can still interrupt the call. Otherwise, requests would
+      // pile up while the database stalls.
+      yield* acquiring.withPermit(Effect.void)
+      yield* detached(acquiring.withPermit(request(address, asked))).pipe(
+        // Log the error instead of failing. Effect Cluster retries soon if `acquire` returns no locks, but waits for
+        // 10 s if `acquire` fails.
+        Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
+      )
+      const acquired = asked.filter(holds)
+      for (const grant of grantsOf(acquired)) grant.isDelivered = true
+      return acquired
+    }),
+    refresh: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
+      const asked = [...shards]
+      // A refresh of a single shard does query the storage, because Effect Cluster makes such a refresh before it
+      // stores a reply. Wait only briefly for the answer, and then decide by the clock, because Effect Cluster drops
+      // the reply if this call times out.
+      if (asked.length === 1 && holds(asked[0]!)) {
+        const answer = yield* Effect.forkIn(check(address, grantsOf(asked)), scope)
+        yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
+      }
+      const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
+      const isConfirmed = asked.length === 0 ? now() < availableUntil : !hasLostOne
+      if (isConfirmed) return asked.filter(holds)
+      // Give up all locks and fail, because Effect Cluster then stops all entities immediately. Omitting a lost shard
+      // from the result would not be safe: Effect Cluster would let its entities finish their calls for up to
+      // `entityTerminationTimeout` (15 s by default).
+      expire(grants.values())
+      return yield* lockError(
+        `the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`
+      )
+    }),
+    releaseAll: (address: RunnerAddress) =>
+      acquiring.withPermit(Effect.suspend(() => {
+        grants.clear()
+        return storage.releaseAll(address)
+      }))
+  }
+})

@@ -1,0 +1,167 @@
+/**
+ * A `RunnerStorage` in which a database decides who is a runner, and grants the locks. Gossip only makes the runners
+ * notice changes sooner.
+ *
+ * All runners must have the same number of shards. Each runner stores its number in its row, as a **label** such as
+ * `shard-count:300`. Two runners with different numbers are in **conflict**, and must not host shards at the same time
+ * (see `shardCount.ts`).
+ */
+import { Membership } from "@effect-gossip/core/membership/Membership"
+import { PersistenceError } from "effect/cluster/ClusterError"
+import * as Runner from "effect/cluster/Runner"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
+import { RunnerStorage } from "effect/cluster/RunnerStorage"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
+import * as Fiber from "effect/Fiber"
+import * as Random from "effect/Random"
+import * as Stream from "effect/Stream"
+import { HoldsLock, leaseStorages, lockError, LockTimeout } from "../../locks.ts"
+import { RunnerInfo } from "../../runnerInfo.ts"
+import * as ShardCount from "../shardCount.ts"
+import * as Admission from "./admission.ts"
+import * as CheckedLocks from "./checkedLocks.ts"
+import { poll } from "./polling.ts"
+import type { Times } from "./times.ts"
+
+interface Options extends Times {
+  /** Whether some runners have no gossip node. A starting runner then does not need to know any of them. */
+  readonly isMixed?: boolean | undefined
+}
+
+type Rows = Effect.Success<RunnerStorage["Service"]["getRunners"]>
+
+/**
+ * Copies a runner with other shard groups. The row of a runner has no field for the label, so the label is stored as
+ * one more group.
+ */
+const withGroups = ({ address, weight }: Runner.Runner, groups: ReadonlyArray<string>) =>
+  Runner.make({ address, weight, groups })
+
+const withoutLabels = (rows: Rows): Rows =>
+  rows.map((
+    [runner, isHealthy]
+  ) => [withGroups(runner, runner.groups.filter((name) => !ShardCount.isLabel(name))), isHealthy])
+
+type Query = RunnerStorage["Service"]["getRunners"]
+
+/** The timeout for reading the list of runners, so that a query on a broken connection does not block later ones. */
+const queryTimeout = "10 seconds"
+
+/**
+ * Keeps a cached copy of the database's list of runners. Effect Cluster cannot be notified of a change, so it reads
+ * this copy often. Gossip never changes the list itself: a membership event about a runner only causes an early query.
+ *
+ * @param interval the time between two regular queries, in milliseconds
+ */
+const makeRunnerList = Effect.fnUntraced(function*(query: Query, interval: number) {
+  const membership = yield* Membership
+  const info = yield* RunnerInfo
+  let queries = 0
+  let latest: { readonly number: number; readonly runners: Effect.Success<Query> } | undefined
+
+  const reload = Effect.gen(function*() {
+    queries++
+    const number = queries
+    const runners = yield* query
+    if (latest === undefined || latest.number < number) latest = { number, runners }
+    return latest.runners
+  })
+
+  const { runSoon } = yield* poll(Effect.asVoid(Effect.timeout(reload, queryTimeout)), interval)
+  yield* membership.changes.pipe(
+    Stream.filter((event) => event._tag !== "Conflict" && info.of(event.member)._tag === "Some"),
+    Stream.runForEach(() => runSoon),
+    Effect.ignore,
+    Effect.forkScoped
+  )
+
+  return { reload, get: Effect.suspend(() => latest === undefined ? reload : Effect.succeed(latest.runners)) }
+})
+
+export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service"], options: Options) {
+  const count = yield* ShardCount.make({ hasLeases: leaseStorages.has(database) })
+  const list = yield* makeRunnerList(database.getRunners, options.listInterval)
+  const awaitAdmission = yield* Admission.make(list.get, options.recoveryTime)
+  const { holds, start, ...locks } = yield* CheckedLocks.make(database, options)
+  const scope = yield* Effect.scope
+  let own: RunnerAddress | undefined
+  let hasLostLocks = false
+
+  const isOwn = ([{ address }]: Rows[number]) => Equal.equals(address, own)
+  const conflictsIn = (rows: Rows) =>
+    rows.filter((row) => !isOwn(row)).flatMap(([{ address, groups }]) =>
+      groups.filter(count.isConflicting).map((label) => [label, address.host] as const)
+    )
+
+  /**
+   * Reloads the list of runners, and clears `hasLostLocks` if the list shows no conflict. The cached list is not
+   * enough, because a conflicting runner may have registered during an outage.
+   */
+  const checkForConflicts = Effect.map(list.reload, (rows) => {
+    hasLostLocks = conflictsIn(rows).length > 0
+  })
+
+  /**
+   * If there is a conflict, unregisters this runner and fails. Effect Cluster then tries to register the runner again.
+   * Both runners of a conflict can unregister at the same time, so each pauses for a random time before it fails. Their
+   * next attempts then do not collide again.
+   */
+  const unregisterOnConflict = Effect.fnUntraced(function*(address: RunnerAddress, rows: Rows) {
+    if (yield* count.checkCompatibility(conflictsIn(rows))) return
+    if (rows.some(isOwn)) {
+      yield* Effect.andThen(database.unregister(address), list.reload)
+      yield* Effect.sleep(yield* Random.nextIntBetween(0, options.listInterval))
+    }
+    return yield* lockError("another runner uses a different value of shardsPerGroup or storage")
+  })
+
+  // `register` and `unregister` change the database before the gossip metadata, because a change of the metadata makes
+  // the other members read the database.
+  const storage = RunnerStorage.of({
+    ...locks,
+    // If this runner has lost its locks and a conflict exists, omit its own row. Effect Cluster then calls `register`
+    // again, which detects the conflict. For example, this runner freezes, and a runner with another number of shards
+    // starts meanwhile. When this runner resumes, its next heartbeat revives its row, and a heartbeat does not check
+    // for conflicts. A runner that must resign omits its row for the same reason.
+    getRunners: Effect.zipWith(list.get, count.mustResign, (rows, mustResign) => {
+      const mustRegister = mustResign || (hasLostLocks && conflictsIn(rows).length > 0)
+      return withoutLabels(mustRegister ? rows.filter((row) => !isOwn(row)) : rows)
+    }),
+    acquire: Effect.fnUntraced(function*(address, shards) {
+      // Run the query in a separate fiber, so that a slow query continues after the timeout of this call.
+      if (hasLostLocks) yield* Fiber.await(yield* Effect.forkIn(checkForConflicts, scope))
+      return hasLostLocks || count.isBlocked() ? [] : yield* locks.acquire(address, shards)
+    }),
+    refresh: (address, shards) =>
+      locks.refresh(address, shards).pipe(
+        Effect.tapError(() => Effect.sync(() => {
+          hasLostLocks = true
+        })),
+        Effect.map((kept) => count.isBlocked() ? [] : kept)
+      ),
+    register: Effect.fnUntraced(function*(runner, isHealthy) {
+      yield* count.start
+      if (options.isMixed !== true) yield* awaitAdmission(runner.address)
+      own = runner.address
+      yield* unregisterOnConflict(own, yield* list.get)
+      yield* start(own)
+      const machineId = yield* database.register(withGroups(runner, [...runner.groups, count.label]), isHealthy)
+      yield* unregisterOnConflict(own, yield* list.reload)
+      yield* PersistenceError.refail(count.announce(runner))
+      hasLostLocks = false
+      return machineId
+    }),
+    unregister: Effect.fnUntraced(function*(address) {
+      yield* database.unregister(address)
+      if (Equal.equals(own, address)) yield* PersistenceError.refail(count.withdraw)
+      yield* list.reload
+    }),
+    setRunnerHealth: (address, isHealthy) => Effect.tap(database.setRunnerHealth(address, isHealthy), list.reload)
+  })
+  return Context.make(RunnerStorage, storage).pipe(
+    Context.add(HoldsLock, holds),
+    Context.add(LockTimeout, options.lockTimeout)
+  )
+})

@@ -1,0 +1,27 @@
+/** The storage of runners in the database of the `SqlClient`. */
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as SqlRunnerStorage from "effect/cluster/SqlRunnerStorage"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { SqlClient } from "effect/sql/SqlClient"
+import { RunnerInfo } from "../../runnerInfo.ts"
+import * as DatabaseRunners from "./databaseRunners.ts"
+import * as PostgresSession from "./postgresSession.ts"
+import { SqlDatabase } from "./sqlDatabase.ts"
+import * as Times from "./times.ts"
+
+const make = Effect.fnUntraced(function*(isMixed: boolean) {
+  const { advisory, sql } = yield* SqlDatabase
+  const config = yield* ShardingConfig
+  const open = advisory === undefined ? SqlRunnerStorage.make({}) : PostgresSession.make(advisory)
+  const database = yield* open.pipe(
+    // Pass the largest possible interval, because the storage uses it only as the timeout of its statements.
+    Effect.provideService(ShardingConfig, { ...config, shardLockRefreshInterval: config.shardLockExpiration }),
+    Effect.provideService(SqlClient, sql),
+    Effect.orDie
+  )
+  return yield* DatabaseRunners.make(database, { ...advisory ?? Times.expiringLocks(config), isMixed })
+})
+
+export const layer = ({ isMixed }: { readonly isMixed: boolean }) =>
+  Layer.provide(Layer.effectContext(make(isMixed)), RunnerInfo.layer)

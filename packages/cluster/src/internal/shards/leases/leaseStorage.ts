@@ -1,0 +1,88 @@
+/**
+ * A `RunnerStorage` whose locks are leases. A process is a runner while it holds a lease on a machine id, and it hosts
+ * a shard while it holds the lease with the name of that shard.
+ */
+import { InvalidOption } from "@effect-gossip/core/Gossip"
+import { fail } from "@effect-gossip/core/internal"
+import { Lease } from "@effect-gossip/core/lease/Lease"
+import * as MachineId from "effect/cluster/MachineId"
+import type { Runner } from "effect/cluster/Runner"
+import { RunnerStorage } from "effect/cluster/RunnerStorage"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import { HoldsLock, leaseStorages, lockTimes } from "../../locks.ts"
+import { RunnerInfo } from "../../runnerInfo.ts"
+import { labelPrefix } from "../shardCount.ts"
+import * as OtherRunners from "./otherRunners.ts"
+import * as RunnerHealth from "./runnerHealth.ts"
+import * as RunnerLease from "./runnerLease.ts"
+import * as ShardLeases from "./shardLeases.ts"
+
+const make = Effect.gen(function*() {
+  const lease = yield* Lease
+  const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  if (expiration !== lease.duration) {
+    const problem = `got ${expiration} ms, expected the duration of the leases (${lease.duration} ms)`
+    return yield* fail(new InvalidOption({ option: "shardLockExpiration", problem }))
+  }
+  // Hide these leases from the status of the node, which lists the shards instead.
+  yield* lease.hide(RunnerLease.machinePrefix)
+  yield* lease.hide(labelPrefix)
+  for (const group of (yield* ShardingConfig).availableShardGroups) yield* lease.hide(`${group}:`)
+  const health = yield* RunnerHealth.make
+  const others = yield* OtherRunners.make
+  const own = yield* RunnerLease.make
+  const shards = yield* ShardLeases.make(interval)
+  const isUnregistered = Latch.makeUnsafe()
+  let registered: { readonly runner: Runner; readonly machineId: number } | undefined
+
+  const hasResigned = () => registered !== undefined && !own.isHeld.isOpen()
+
+  const extend = Effect.suspend(() => Effect.ignore(lease.refresh([...own.names(), ...shards.names()])))
+  yield* Effect.forkScoped(Effect.repeat(extend, Schedule.fixed(expiration / 4)))
+
+  const getRunners = Effect.gen(function*() {
+    const isHealthy = yield* health.read
+    const runners = (yield* others.list).map((runner) => [runner, isHealthy(runner.address)] as const)
+    // Omit this runner if its machine id has changed. Effect Cluster then registers it again, and learns the new id.
+    if (registered?.machineId !== own.machineId()) return runners
+    // If this runner has no lease but knows other runners, it reports itself as unhealthy, so that it gets no shards.
+    // If it knows none, it does not, because Effect Cluster logs ten warnings a second while no runner is healthy.
+    const wantsShards = own.isHeld.isOpen() || runners.length === 0
+    return [...runners, [registered.runner, wantsShards && isHealthy(registered.runner.address)] as const]
+  })
+
+  const storage = RunnerStorage.of({
+    // `register` does not wait for the lease, because Effect Cluster can neither route calls nor shut down while
+    // `register` runs.
+    register: Effect.fnUntraced(function*(runner, isHealthy) {
+      yield* health.set(runner.address, isHealthy)
+      yield* isUnregistered.close
+      yield* own.start(runner)
+      registered = { runner, machineId: own.machineId() }
+      return MachineId.make(registered.machineId)
+    }),
+    unregister: Effect.fnUntraced(function*(address) {
+      if (!Equal.equals(registered?.runner.address, address)) return
+      registered = undefined
+      yield* isUnregistered.open
+      yield* own.stop
+    }),
+    getRunners,
+    setRunnerHealth: health.set,
+    acquire: (_, asked) =>
+      Effect.raceFirst(own.isHeld.whenOpen(shards.acquire([...asked])), Effect.as(isUnregistered.await, [])),
+    refresh: (_, asked) => Effect.map(shards.refresh([...asked]), (kept) => hasResigned() ? [] : kept),
+    release: (_, shard) => shards.release(shard),
+    releaseAll: () => shards.releaseAll
+  })
+  leaseStorages.add(storage)
+  return Context.make(RunnerStorage, storage).pipe(Context.add(HoldsLock, shards.holds))
+})
+
+export const layer = Layer.effectContext(make).pipe(Layer.provide([RunnerInfo.layer, RunnerHealth.Unhealthy.layer]))

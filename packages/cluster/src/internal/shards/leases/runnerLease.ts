@@ -1,0 +1,138 @@
+/**
+ * Acquires and keeps the lease on a machine id. A process is a runner while it holds such a lease.
+ *
+ * The runner also holds a second lease, its **label**, whose name contains its number of shards. An example is
+ * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
+ * shards at the same time, and find each other by these labels (see `shardCount.ts`).
+ */
+import { Lease } from "@effect-gossip/core/lease/Lease"
+import { Membership } from "@effect-gossip/core/membership/Membership"
+import type { Runner } from "effect/cluster/Runner"
+import * as Effect from "effect/Effect"
+import * as FiberHandle from "effect/FiberHandle"
+import * as Latch from "effect/Latch"
+import * as Random from "effect/Random"
+import * as Stream from "effect/Stream"
+import { RunnerInfo } from "../../runnerInfo.ts"
+import * as ShardCount from "../shardCount.ts"
+import { Admission } from "./admission.ts"
+import * as CallChecks from "./callChecks.ts"
+
+/** The name prefix for leases on machine ids. */
+export const machinePrefix = "machine-id:"
+
+/** Machine ids have 10 bits. */
+const randomId = Random.nextIntBetween(0, 1023)
+
+/** Time between two attempts to get the lease, and between two checks while a runner is missing, in milliseconds. */
+const interval = 200
+
+/** Time between two checks while this runner reaches all others, in milliseconds. */
+const idleInterval = 1000
+
+export const make = Effect.gen(function*() {
+  const lease = yield* Lease
+  const membership = yield* Membership
+  const info = yield* RunnerInfo
+  const { id: self } = yield* membership.self
+  const leaseLoop = yield* FiberHandle.make()
+  const isHeld = Latch.makeUnsafe()
+  let machineId = yield* randomId
+  const name = () => `${machinePrefix}${machineId}`
+  const count = yield* ShardCount.make({ hasLeases: true })
+  const label = () => `${count.label}:${machineId}`
+  const names = () => [name(), label()]
+  const admission = new Admission(self, Math.ceil(lease.duration / interval))
+  const callable = yield* CallChecks.make(self)
+
+  const warn = (missing: string) =>
+    Effect.logWarning(
+      `${self} takes no shards, because it cannot reach most other runners, such as ${missing}. ` +
+        "Check its cluster key, its cluster name, its seeds and the network"
+    )
+
+  const readHolders = Effect.tapError(
+    lease.holders(machinePrefix),
+    () => Effect.sync(() => admission.recordStoreFailure())
+  )
+
+  const readLabels = lease.holders(ShardCount.labelPrefix)
+
+  /**
+   * Returns whether this process holds both leases, and is in conflict with no other runner. If the result is false,
+   * it releases both leases.
+   */
+  const confirm = Effect.gen(function*() {
+    const labels = yield* readLabels
+    const isConfirmed = (yield* count.checkCompatibility(labels)) && labels.has(label()) && names().every(lease.holds)
+    if (!isConfirmed) yield* lease.release(names())
+    return isConfirmed
+  })
+
+  const mayBeLost = Latch.makeUnsafe()
+  yield* Stream.runForEach(lease.changes, () => lease.holds(name()) ? Effect.void : mayBeLost.open).pipe(
+    Effect.ignore,
+    Effect.forkScoped
+  )
+
+  /**
+   * Acquires the leases if this process may become a runner, and releases them if it may not remain one. Returns
+   * whether this process reaches all runners.
+   */
+  const acquireOrResign = Effect.gen(function*() {
+    const holders = yield* readHolders
+    const alive = (yield* membership.members).filter(({ status }) => status === "Alive")
+    const aliveIds = new Set(alive.map(({ id }) => id))
+    const others = [...new Set(holders.values())].filter((holder) => holder !== self)
+    const reached = callable(others.filter((id) => aliveIds.has(id)))
+    const runners = { reached, missing: others.filter((id) => !reached.includes(id)) }
+    const wasCutOff = admission.isCutOff
+    if (lease.holds(name())) {
+      if (!admission.mayStay(runners) || (yield* count.mustResign)) yield* lease.release(names())
+    } else if (
+      (yield* count.checkCompatibility(yield* readLabels)) &&
+      admission.mayEnter(runners, alive.filter((member) => info.of(member)._tag === "Some").length)
+    ) {
+      if (!holders.has(name())) yield* lease.acquire(names())
+      if (!lease.holds(name())) machineId = yield* randomId
+    }
+    if (admission.isCutOff && !wasCutOff) yield* warn(runners.missing[0]!)
+    return runners.missing.length === 0
+  })
+
+  const withdraw = Effect.suspend(() => isHeld.closeUnsafe() ? Effect.ignore(count.withdraw) : Effect.void)
+
+  const maintainLease = Effect.fnUntraced(function*(runner: Runner) {
+    yield* mayBeLost.close
+    if (!lease.holds(name())) yield* withdraw
+    const reachesAll = yield* Effect.orElseSucceed(acquireOrResign, () => false)
+    if (lease.holds(name()) && !isHeld.isOpen() && (yield* Effect.orElseSucceed(confirm, () => false))) {
+      yield* Effect.uninterruptible(Effect.andThen(count.announce(runner), isHeld.open)).pipe(
+        Effect.tapError(({ message }) => Effect.logError(`could not announce this runner: ${message}`)),
+        Effect.catch(() => Effect.sleep("1 minute"))
+      )
+    }
+    const isIdle = reachesAll && lease.holds(name()) && isHeld.isOpen()
+    yield* isIdle ? Effect.timeoutOption(mayBeLost.await, idleInterval) : Effect.sleep(interval)
+  })
+
+  return {
+    /** Open while this process is a runner. */
+    isHeld,
+    /** Returns the machine id. It changes if the lease on the id cannot be acquired, as when another runner has it. */
+    machineId: () => machineId,
+    /** Returns the leases that the runner must extend. */
+    names: () => names().filter(lease.holds),
+    /** Gets the lease in the background, and gets it again after each loss. */
+    start: (runner: Runner) =>
+      Effect.andThen(
+        count.start,
+        FiberHandle.run(leaseLoop, Effect.forever(maintainLease(runner)), { onlyIfMissing: true })
+      ),
+    stop: Effect.gen(function*() {
+      yield* FiberHandle.clear(leaseLoop)
+      yield* withdraw
+      yield* Effect.ignore(lease.release(names()))
+    })
+  }
+})

@@ -1,0 +1,144 @@
+/**
+ * Prevents runners with different values of `shardsPerGroup` from hosting shards at the same time. An entity would
+ * otherwise belong to two shards with two locks, and could run twice.
+ *
+ * A runner writes a **label** with its number, such as `shard-count:300`, to the storage of the locks. It then reads
+ * the labels of the others. So of two runners with different numbers (a **conflict**), at least one sees the other.
+ *
+ * The runner also announces the number in its gossip metadata. The metadata remains when the label is gone: while the
+ * entities of a stopping runner finish, and during an outage of the storage.
+ *
+ * A runner whose locks are leases is also in conflict with a runner whose locks are in a database. These two share no
+ * storage, so only their metadata shows the conflict, and both can start before gossip has delivered it. The one that
+ * became a runner later then resigns.
+ */
+import { KernelStatus } from "@effect-gossip/core/internal"
+import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
+import { type Condition, Readiness } from "@effect-gossip/core/node/Readiness"
+import * as Clock from "effect/Clock"
+import type { Runner } from "effect/cluster/Runner"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Effect from "effect/Effect"
+import * as Scope from "effect/Scope"
+import * as Struct from "effect/Struct"
+import { infoOf, noRunner, RunnerInfo, toInfo } from "../runnerInfo.ts"
+
+export const labelPrefix = "shard-count:"
+
+export const isLabel = (name: string): boolean => name.startsWith(labelPrefix)
+
+const remedies = {
+  WrongShardCount: "Give all runners the same shardsPerGroup. To change it, stop all runners with the former value",
+  WrongStorage: "Give all runners the same option storage. To change it, stop all runners with the former value"
+}
+
+type Labels = Iterable<readonly [label: string, runner: string]>
+
+interface Conflict {
+  readonly kind: keyof typeof remedies
+  readonly message: string
+}
+
+const describeLocks = (hasLeases: boolean) => hasLeases ? "leases" : "in a database"
+
+export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLeases: boolean }) {
+  const membership = yield* Membership
+  const info = yield* RunnerInfo
+  const readiness = yield* Readiness
+  const scope = yield* Effect.scope
+  const { shardsPerGroup: shards } = yield* ShardingConfig
+  const { id: self } = yield* membership.self
+  let condition: Condition | undefined
+  let conflict: Conflict | undefined
+  let since = 0
+  let isAnnounced = false
+
+  const retract = Effect.suspend(() => {
+    if (!isAnnounced) return Effect.void
+    isAnnounced = false
+    return Effect.ignore(info.set(noRunner))
+  })
+  yield* Effect.addFinalizer(() => retract)
+  for (const kind of Struct.keys(remedies)) {
+    yield* (yield* KernelStatus).addProblems(
+      { kind, severity: "Error" },
+      () =>
+        conflict?.kind === kind
+          ? [{ nodes: [self], message: `${conflict.message}.`, remedy: `${remedies[kind]}.` }]
+          : []
+    )
+  }
+
+  const announced = Effect.map(membership.members, (members) =>
+    members.flatMap((member) => {
+      const count = member.status === "Alive" ? infoOf(info, member).shards : undefined
+      return count === undefined ? [] : [[`${labelPrefix}${count}`, member.id] as const]
+    }))
+  const countOf = (label: string) => Number.parseInt(label.slice(labelPrefix.length))
+
+  const membersWithOtherLocks = Effect.map(
+    membership.members,
+    (members) =>
+      members.filter((member) => member.id !== self && isLive(member) && infoOf(info, member).hasLeases === !hasLeases)
+  )
+
+  const findConflict = Effect.fnUntraced(function*(labels: Labels): Effect.fn.Return<Conflict | undefined> {
+    const [other] = yield* membersWithOtherLocks
+    if (other !== undefined) {
+      const message = `this runner takes no shards, because its shard locks are ${describeLocks(hasLeases)}, `
+        + `and those of ${other.id} are ${describeLocks(!hasLeases)}`
+      return { kind: "WrongStorage", message }
+    }
+    const found = [...labels, ...yield* announced].find(([label]) => countOf(label) !== shards)
+    if (found === undefined) return undefined
+    const [label, runner] = found
+    const message = `this runner takes no shards, because its shardsPerGroup is ${shards}, `
+      + `and ${runner} has ${countOf(label)}`
+    return { kind: "WrongShardCount", message }
+  })
+
+  return {
+    label: `${labelPrefix}${shards}`,
+    isConflicting: (name: string) => isLabel(name) && countOf(name) !== shards,
+    isBlocked: () => conflict !== undefined,
+    /** Whether a member with the other kind of locks became a runner before this one. In a tie, the lower name stays. */
+    mustResign: Effect.map(membersWithOtherLocks, (members) =>
+      members.some((member) => {
+        const otherSince = infoOf(info, member).since ?? Infinity
+        return otherSince < since || (otherSince === since && member.id < self)
+      })),
+    /**
+     * Makes the node report that it is not ready, until `announce` runs. A process that only calls entities never runs
+     * this effect, so its readiness is not affected.
+     */
+    start: Effect.gen(function*() {
+      condition ??= yield* Scope.provide(readiness.add("runner", "this process is not yet a runner"), scope)
+    }),
+    /**
+     * Returns true if there is no conflict, so that this runner may host shards. Otherwise, it reports the conflict.
+     * `labels` are the stored labels, each with the name of its runner.
+     */
+    checkCompatibility: Effect.fnUntraced(function*(labels: Labels) {
+      const found = yield* findConflict(labels)
+      if (found === undefined) return true
+      const isNew = conflict?.kind !== found.kind
+      conflict = found
+      condition?.setUnsafe(found.message)
+      if (isNew) yield* Effect.logWarning(`${found.message}. ${remedies[found.kind]}`)
+      yield* retract
+      return false
+    }),
+    announce: Effect.fnUntraced(function*(runner: Runner) {
+      isAnnounced = true
+      since = yield* Clock.currentTimeMillis
+      yield* info.set({ ...toInfo(runner), shards, hasLeases, since })
+      conflict = undefined
+      condition?.setUnsafe(undefined)
+    }),
+    /**
+     * Announces that this process is no runner anymore. The number of shards and the kind of locks stay in the
+     * metadata, because the entities of this process may still run.
+     */
+    withdraw: Effect.suspend(() => isAnnounced ? info.set({ ...noRunner, shards, hasLeases }) : Effect.void)
+  }
+})

@@ -1,0 +1,377 @@
+import { assert, describe, expectTypeOf, it } from "@effect/vitest"
+import { Context, Deferred, Effect, Exit, Fiber, Layer, Option, PubSub, Schema, Stream } from "effect"
+import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import * as DurableEntity from "../../../../src/DurableEntity.ts"
+import { EntityStore } from "../../../../src/EntityStore.ts"
+import { advance, makeStore, settle, start, startBox } from "../alone.ts"
+import { add, boxes, outcome, type Scripts } from "../scripts.ts"
+
+const fork = Effect.forkChild({ startImmediately: true })
+
+const scripts: Scripts = {
+  fail: (state) => Effect.andThen(add(state, "failed"), Effect.fail("refused")),
+  die: (state) => Effect.andThen(add(state, "died"), Effect.die("defect")),
+  hang: (state) => Effect.andThen(add(state, "hung"), Effect.never),
+  take: (state, text) =>
+    Effect.flatMap(state.get, (list) => list.length === 0 ? Effect.fail("empty") : add(state, text))
+}
+
+describe("a call", () => {
+  it.effect(
+    "changes nothing if it fails, dies or is interrupted",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes(scripts))
+      const hung = yield* fork(run("hang"))
+      const others = yield* fork(Effect.all([run("fail"), run("die"), run("add", "x")], { concurrency: 3 }))
+      yield* Effect.andThen(settle, Fiber.interrupt(hung))
+      assert.deepStrictEqual(yield* Fiber.join(others), ["refused", "defect", "x"])
+      assert.lengthOf(yield* store.memory.events({ key: "Box/a", after: 0, limit: 10 }), 1)
+    })
+  )
+
+  it.effect(
+    "deletes only the events that it has pushed out of the history",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes({}, { maxEvents: 1 }))
+      for (const text of ["x", "y", "z"]) yield* run("add", text)
+      assert.deepStrictEqual(store.written.map(({ trim, trimmed }) => [trimmed, trim]), [[0, 0], [0, 1], [1, 2]])
+    })
+  )
+
+  it.effect(
+    "gives no reply, error or stream element before the state is stored",
+    Effect.fnUntraced(function*() {
+      const { client, run, store } = yield* startBox(boxes(scripts))
+      yield* Effect.andThen(run("get"), store.writes.close)
+      const firstChange = outcome(
+        Effect.map(Stream.runCollect(Stream.take(client.Changes(), 1)), (lists) => lists.flat())
+      )
+      const calls = yield* Effect.forEach([run("add", "x"), run("get"), run("fail"), firstChange], (call) => fork(call))
+      yield* settle
+      assert.isEmpty(calls.filter((call) => call.pollUnsafe() !== undefined))
+      yield* store.writes.open
+      assert.deepStrictEqual((yield* Fiber.joinAll(calls)).slice(0, 3), ["x", "x", "refused"])
+    })
+  )
+
+  it.effect(
+    "shares its commit with concurrent calls, and writes only its own events",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes({}, { maxEvents: 3 }))
+      yield* Effect.andThen(run("add"), store.writes.close)
+      const calls = yield* Effect.forEach(Array(20), () => fork(run("add")))
+      yield* Effect.all([settle, store.writes.open, Fiber.joinAll(calls), run("add")])
+      assert.isAtMost(store.written.length, 4)
+      assert.deepStrictEqual(store.written.at(-1)!.events.map(({ position }) => position), [22])
+      assert.lengthOf(yield* store.memory.events({ key: "Box/a", after: 0, limit: 10 }), 3)
+    })
+  )
+
+  it.effect(
+    "of a former owner neither overwrites nor revives the entity",
+    Effect.fnUntraced(function*() {
+      const former = yield* startBox(boxes())
+      const { run, store } = yield* startBox(boxes(), former.store)
+      yield* Effect.all([former.run("get"), run("add", "new"), run("delete"), advance(1)])
+      assert.notInclude(yield* former.run("add", "old"), "old")
+      assert.isTrue((yield* store.memory.inspect("Box/a"))?.isEmpty)
+    })
+  )
+
+  it.effect(
+    "succeeds after the store has collected the empty row of its active entity",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes())
+      yield* Effect.all([run("get"), advance(3600)])
+      assert.strictEqual(yield* store.memory.collect(10), 1)
+      assert.strictEqual(yield* run("add", "x"), "x")
+    })
+  )
+
+  it.effect(
+    "leaves no lasting row if it emits an event after the deletion",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(
+        boxes({ close: (state) => Effect.andThen(state.delete, state.emit("closed")) })
+      )
+      assert.deepStrictEqual(yield* Effect.all([run("add", "x"), run("close")]), ["x", ""])
+      yield* Effect.andThen(advance(3600), store.memory.collect(10))
+      assert.isUndefined(yield* store.memory.inspect("Box/a"))
+    })
+  )
+
+  it.effect(
+    "waits for an absent store within the bounds, and then fails",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes({}, { timeout: "10 seconds", maxUncommitted: 2000 }))
+      yield* store.writes.close
+      const calls = yield* Effect.forEach(["x", "y"], (text) => fork(run("add", text)))
+      yield* advance(3)
+      const refused = yield* fork(run("add", "z"))
+      yield* settle
+      assert.isDefined(refused.pollUnsafe())
+      assert.strictEqual(yield* Fiber.join(refused), "Overloaded")
+      yield* Effect.replicateEffect(advance(1), 8)
+      assert.deepStrictEqual(yield* Fiber.joinAll(calls), ["StoreUnavailable", "StoreUnavailable"])
+      yield* Effect.andThen(store.writes.open, advance(1))
+      assert.strictEqual(yield* run("add", "later"), "later")
+    })
+  )
+
+  /** Each write takes this long, once the store answers. */
+  const startSlow = Effect.fnUntraced(function*(millis: number, limits: DurableEntity.Limits) {
+    const store = yield* makeStore
+    const write: typeof store.memory.write = (batch) =>
+      store.writes.whenOpen(Effect.delay(store.memory.write(batch), millis))
+    const layer = Layer.succeed(EntityStore, { ...store.memory, write })
+    const { clientOf } = yield* startBox(boxes({}, limits), { ...store, layer })
+    const addTo = (id: number) =>
+      fork(Effect.flatMap(clientOf(String(id)), (client) => outcome(client.Run({ name: "add", text: "x" }))))
+    return { addTo, writes: store.writes }
+  })
+
+  it.effect(
+    "succeeds after an outage, although older calls keep timing out",
+    Effect.fnUntraced(function*() {
+      const { addTo, writes } = yield* startSlow(600, { timeout: "3 seconds" })
+      const load = (start: number) =>
+        Effect.forEach(Array(30), (_, index) => Effect.tap(addTo(start + index), advance(0.25)))
+      yield* Effect.all([writes.close, load(0), writes.open])
+      const calls = yield* load(30)
+      assert.deepStrictEqual(calls[20]!.pollUnsafe(), Exit.succeed("x"))
+    })
+  )
+
+  it.effect(
+    "is refused above the bound if the store answers, but falls behind",
+    Effect.fnUntraced(function*() {
+      const { addTo } = yield* startSlow(1900, { maxUncommitted: 1000 })
+      yield* Effect.all([addTo(1), advance(0.1), addTo(2), advance(1.8), advance(1)])
+      const call = yield* Effect.tap(addTo(3), settle)
+      assert.deepStrictEqual(call.pollUnsafe(), Exit.succeed("Overloaded"))
+    })
+  )
+
+  it.effect(
+    "ends when its entity is loaded again, and does not run beside the new handlers",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes(scripts, { timeout: "1 second" }))
+      yield* Effect.all([store.writes.close, fork(run("add")), settle])
+      const hung = yield* fork(run("hang"))
+      yield* advance(2)
+      assert.isDefined(hung.pollUnsafe())
+    })
+  )
+
+  it.effect(
+    "fails if another handler occupies the entity for too long",
+    Effect.fnUntraced(function*() {
+      const { run } = yield* startBox(boxes(scripts))
+      const [, waiting] = yield* Effect.all([fork(run("hang")), fork(run("get"))])
+      yield* advance(30)
+      assert.strictEqual(yield* Fiber.join(waiting), "EntityBusy")
+    })
+  )
+
+  it.effect(
+    "fails above a limit, and changes nothing",
+    Effect.fnUntraced(function*() {
+      const { clientOf, run } = yield* startBox(boxes({ emit: (state, text) => state.emit(text) }, { maxSize: 300 }))
+      const long = yield* clientOf("é".repeat(600))
+      assert.strictEqual(yield* run("add", "é".repeat(120)), "TooLarge")
+      assert.strictEqual(yield* run("emit", "x".repeat(300)), "TooLarge")
+      assert.strictEqual(yield* outcome(long.Run({ name: "get", text: "" })), "TooLarge")
+      assert.strictEqual(yield* run("add", "x"), "x")
+    })
+  )
+
+  it.effect(
+    "cannot change the state from a fiber that outlives it",
+    Effect.fnUntraced(function*() {
+      const result = Deferred.makeUnsafe<string>()
+      const late: Scripts[string] = (state) =>
+        Effect.forkDetach(Deferred.into(outcome(state.update(() => ["late"])), result))
+      const { run } = yield* startBox(boxes({ late }))
+      yield* run("late")
+      assert.include(yield* Deferred.await(result), "only a running call or timer can change Box/a")
+      assert.strictEqual(yield* run("get"), "")
+    })
+  )
+})
+
+describe("a handler without a turn", () => {
+  const Tap = Entity.make("Tap", [
+    Rpc.make("Put"),
+    Rpc.make("Hang"),
+    Rpc.make("Peek", { success: Schema.Int }),
+    Rpc.make("Next", { success: Schema.Int }),
+    Rpc.make("All", { success: Schema.Int, stream: true })
+  ])
+  const taps = DurableEntity.make(Tap, { state: Schema.Int, initial: 0 }).toLayer(Effect.fnUntraced(function*(state) {
+    const counts = yield* PubSub.unbounded<number>()
+    const all = Stream.fromPubSub(counts)
+    return {
+      Put: () =>
+        state.update((count) => count + 1).pipe(
+          Effect.tap((count) => PubSub.publish(counts, count)),
+          Effect.andThen(settle)
+        ),
+      Hang: () => Effect.never,
+      Peek: () => Rpc.fork(state.get),
+      Next: () => Rpc.fork(Effect.map(Stream.runHead(all), Option.getOrThrow)),
+      All: () => Stream.toQueue(all, { capacity: 1 })
+    }
+  }))
+
+  it.effect(
+    "passes on a value from a running call only after its commit",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      const client = yield* (yield* start(Tap, taps, store))("a")
+      const readers = [
+        yield* fork(client.Next()),
+        yield* fork(Effect.map(Stream.runHead(client.All()), Option.getOrThrow))
+      ]
+      yield* Effect.all([settle, store.writes.close, fork(client.Put()), settle, settle])
+      assert.isEmpty(readers.filter((reader) => reader.pollUnsafe() !== undefined))
+      yield* store.writes.open
+      assert.deepStrictEqual(yield* Fiber.joinAll(readers), [1, 1])
+    })
+  )
+
+  it.effect(
+    "fails if another handler occupies the entity for too long, so a cycle of calls ends",
+    Effect.fnUntraced(function*() {
+      const client = yield* (yield* start(Tap, taps, yield* makeStore))("a")
+      yield* Effect.andThen(fork(client.Hang()), settle)
+      const peek = yield* fork(outcome(Effect.as(client.Peek(), [])))
+      yield* advance(30)
+      assert.deepStrictEqual(peek.pollUnsafe(), Exit.succeed("EntityBusy"))
+    })
+  )
+
+  it.effect(
+    "ends when its entity is loaded again",
+    Effect.fnUntraced(function*() {
+      const client = yield* (yield* start(Tap, taps, yield* makeStore))("a")
+      const next = yield* fork(client.Next())
+      // the empty row may be gone after this time
+      yield* Effect.all([advance(3600), client.Peek(), settle])
+      assert.isDefined(next.pollUnsafe())
+    })
+  )
+})
+
+describe("a call id", () => {
+  const startCaller = Effect.gen(function*() {
+    const { client, run, store } = yield* startBox(boxes(scripts, { maxSize: 300 }))
+    /** `id` has the number of the call, that of the oldest open call, and the slot. */
+    const send = (name: string, id: string, repeat?: { readonly "gossip-call-age": string }) =>
+      outcome(client.Run({ name, text: id }, { headers: { "gossip-call": `caller ${id}`, ...repeat } }))
+    return { run, send, store }
+  })
+
+  it.effect(
+    "keeps the late duplicate of a refused call from succeeding",
+    Effect.fnUntraced(function*() {
+      const { run, send } = yield* startCaller
+      assert.strictEqual(yield* send("take", "1 1 0", { "gossip-call-age": "100" }), "empty")
+      yield* run("add", "x")
+      assert.strictEqual(yield* send("take", "1 1 0"), "empty")
+    })
+  )
+
+  it.effect(
+    "refuses a duplicate for which its caller no longer waits",
+    Effect.fnUntraced(function*() {
+      const { run, send } = yield* startCaller
+      yield* Effect.all([send("add", "1 1 0"), send("add", "2 2 1"), send("add", "3 2 0"), send("add", "4 2 0")])
+      assert.strictEqual(yield* send("add", "1 1 0"), "CallExpired: Forgotten")
+      assert.strictEqual(yield* send("add", "3 2 0"), "CallExpired: Forgotten")
+      assert.strictEqual(yield* run("get"), "1 1 0,2 2 1,3 2 0,4 2 0")
+    })
+  )
+
+  it.effect(
+    "stays when the replies exceed the size limit",
+    Effect.fnUntraced(function*() {
+      const { send, store } = yield* startCaller
+      for (let number = 1; number <= 15; number++) yield* send("add", `${number} 1 ${number}`)
+      assert.isBelow(store.written.at(-1)!.calls.length, 1000)
+      assert.strictEqual(yield* send("add", "1 1 1"), "CallExpired: Forgotten")
+      assert.match(yield* send("add", "15 1 15"), /,14 1 14,15 1 15$/)
+    })
+  )
+})
+
+describe("an idempotency key", () => {
+  const withKey = DurableEntity.withKey("key\0")
+
+  it.effect(
+    "returns the first reply or error, also at the next owner and after a deletion",
+    Effect.fnUntraced(function*() {
+      const first = yield* startBox(boxes(scripts))
+      const take = DurableEntity.withKey("take")
+      assert.strictEqual(yield* take(first.run("take", "y")), "empty")
+      assert.deepStrictEqual(yield* Effect.replicateEffect(withKey(first.run("add", "x")), 2, { concurrency: 2 }), [
+        "x",
+        "x"
+      ])
+      const { run } = yield* startBox(boxes(scripts), first.store)
+      assert.strictEqual(yield* take(run("take", "y")), "empty")
+      assert.deepStrictEqual(yield* Effect.all([run("delete"), withKey(run("add", "x")), run("get")]), ["", "x", ""])
+    })
+  )
+
+  it.effect(
+    "refuses another payload until its retention ends",
+    Effect.fnUntraced(function*() {
+      const { run } = yield* startBox(boxes({}, { keyRetention: "1 hour" }))
+      yield* Effect.andThen(withKey(run("add", "x")), advance(3599))
+      assert.strictEqual(yield* withKey(run("add", "y")), "KeyReused")
+      yield* advance(2)
+      assert.strictEqual(yield* withKey(run("add", "y")), "x,y")
+    })
+  )
+})
+
+describe("the layer", () => {
+  const Ping = Rpc.make("Ping")
+  const options = { state: Schema.Int, initial: 0 }
+  const errorOf = Effect.fnUntraced(function*(rpc: typeof Ping, more?: Partial<DurableEntity.Options<number>>) {
+    const entity = Entity.make("Pinged", [rpc])
+    const layer = DurableEntity.make(entity, { ...options, ...more }).toLayer(() => ({ Ping: () => Effect.void }))
+    return (yield* Effect.flip(start(entity, layer, yield* makeStore))).message
+  })
+
+  it.effect(
+    "refuses unsupported RPCs and invalid options at the start",
+    Effect.fnUntraced(function*() {
+      assert.include(yield* errorOf(Ping.annotate(ClusterSchema.Persisted, true)), "Persisted, which Pinged.Ping has")
+      assert.include(yield* errorOf(Ping.annotate(ClusterSchema.WithTransaction, true)), "WithTransaction")
+      assert.include(yield* errorOf(Ping.annotate(ClusterSchema.Dynamic, (annotations) => annotations)), "Dynamic")
+      assert.include(yield* errorOf(Ping, { maxEvents: 0 }), "option maxEvents")
+      assert.include(yield* errorOf(Ping, { initial: 0.5 }), "option initial")
+      assert.include(yield* errorOf(Ping, { versions: { state: { migrations: [{ up: Number }], write: 1 } } }), "down")
+    })
+  )
+
+  it("needs the services of its build, its calls and its timers", () => {
+    class A extends Context.Service<A, "a">()("A") {}
+    class B extends Context.Service<B, "b">()("B") {}
+    class C extends Context.Service<C, "c">()("C") {}
+    const durable = DurableEntity.make(Entity.make("Pinged", [Ping]), { ...options, timer: Schema.String })
+    const layer = durable.toLayer(Effect.fnUntraced(function*(state) {
+      yield* Effect.all([A, Entity.CurrentAddress, Effect.scope])
+      return {
+        Ping: () => Effect.andThen(B, state.setTimer("x")),
+        onTimer: ({ payload }) => Effect.andThen(C, state.update((count) => count + payload.length))
+      }
+    }))
+    expectTypeOf<Layer.Services<typeof layer>>().toEqualTypeOf<A | B | C | Sharding.Sharding>()
+    // @ts-expect-error -- an entity with timers needs `onTimer`
+    // @effect-diagnostics-next-line anyUnknownInErrorContext:off
+    durable.toLayer(() => ({ Ping: () => Effect.void }))
+  })
+})

@@ -1,0 +1,235 @@
+/** The state of an entity from the outside: its stream, its list, its deletion and its start. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Latch, Layer, Schema, Stream } from "effect"
+import { Entity, type Sharding } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import { TestClock } from "effect/testing"
+import * as DurableEntity from "../../../../src/DurableEntity.ts"
+import { EntityStore, EntityStoreError } from "../../../../src/EntityStore.ts"
+import * as EntityTest from "../../../../src/EntityTest.ts"
+import { put, writeOf } from "../../../support/entityStoreSuite.ts"
+import { advance, settle } from "../alone.ts"
+import { add, boxes, call, declare, type Scripts } from "../scripts.ts"
+
+const Boxes = declare()
+
+const test = (
+  title: string,
+  body: (
+    mails: Array<string>
+  ) => Generator<
+    Effect.Effect<unknown, Error | string | Array<string>, Sharding.Sharding | EntityStore | EntityTest.EntityTest>,
+    void,
+    never
+  >
+) =>
+  it.effect(title, () => {
+    const mails: Array<string> = []
+    const scripts: Scripts = {
+      set: (state, text) => state.update(() => [text]),
+      later: (state, script) => state.setTimer(script, { after: "1 second" }),
+      now: (state, script) => state.setTimer(script),
+      before: (state, script) => Effect.andThen(state.setTimer(script), state.delete),
+      after: (state, script) => Effect.andThen(state.delete, state.setTimer(script)),
+      timed: (state, script) => Effect.andThen(state.setTimer(script, { after: "1 second" }), state.delete),
+      mail: (state) => Effect.delay(Effect.map(state.get, (list) => mails.push(`mail ${list.join()}`)), "5 seconds"),
+      revive: (state) => Effect.delay(add(state, "revived"), "5 seconds"),
+      replace: (state, text) => Effect.andThen(state.delete, add(state, text)),
+      close: (state, count) =>
+        Effect.andThen(Effect.replicateEffect(state.emit("closing"), Number(count)), state.delete)
+    }
+    return Effect.provide(Effect.gen(() => body(mails)), EntityTest.layer(boxes(scripts)))
+  })
+
+const collect = Effect.fnUntraced(function*<A, E, R>(stream: Stream.Stream<A, E, R>) {
+  const seen: Array<A> = []
+  yield* Effect.forkChild(Stream.runForEach(stream, (element) => Effect.sync(() => seen.push(element))))
+  yield* advance(0)
+  return seen
+})
+
+const ids = (options?: DurableEntity.ListOptions) =>
+  Effect.map(Boxes.list(options), ({ entities }) => entities.map(({ id }) => id))
+
+describe("states", () => {
+  test("has the state after each change, without events, through a restart and a deletion", function*() {
+    const seen = yield* collect(Boxes.states("a"))
+    yield* Effect.all([call("a", "set", "x"), advance(0), call("a", "set", "x"), call("a", "later", "get")])
+    yield* Effect.all([EntityTest.restart, call("a", "set", "y"), advance(1), call("a", "delete"), advance(0)])
+    assert.deepStrictEqual(seen, [[], ["x"], ["y"], []])
+  })
+
+  test("skips states for a slow follower, which delays no other", function*() {
+    const latch = Latch.makeUnsafe()
+    const slow = yield* collect(Stream.tap(Boxes.states("a"), () => latch.await))
+    const fast = yield* collect(Boxes.states("a"))
+    for (let count = 1; count <= 20; count++) yield* call("a", "set", `${count}`)
+    assert.deepStrictEqual(fast.at(-1), ["20"])
+    yield* Effect.andThen(latch.open, settle)
+    assert.deepStrictEqual(slow, [[], ["20"]])
+  })
+
+  test("needs no service if it comes from a reader, as follow and list do", function*() {
+    const reader = yield* Boxes.reader
+    yield* call("a", "set", "x")
+    const read = Effect.all([Stream.runHead(reader.states("a")), Stream.runHead(reader.follow("a")), reader.list()])
+    assert.isTrue(Exit.isSuccess(yield* Fiber.await(Effect.runFork(read))))
+  })
+})
+
+describe("list", () => {
+  test("has each entity on one page, with its state", function*() {
+    const all = ["", "a", "a/b", "b\n", "c"]
+    for (const id of all) yield* call(id, "set", id)
+    yield* Effect.all([call("a.read", "get"), call("a.gone", "add"), call("a.gone", "delete")])
+    const pages = []
+    let after: string | undefined
+    do {
+      const page: DurableEntity.Page<unknown> = yield* Boxes.list({ after, limit: 1 })
+      pages.push(page.entities)
+      after = page.next
+    } while (after !== undefined)
+    assert.deepStrictEqual(pages, all.map((id) => [{ id, state: [id] }]))
+  })
+
+  test("shows an entity that was deleted and is used again", function*() {
+    for (const script of ["add", "delete", "add", "delete", "later"]) {
+      yield* call("a", script, "get")
+      assert.deepStrictEqual(yield* ids(), script === "delete" ? [] : ["a"])
+    }
+  })
+
+  test("fills a page past deleted entities that still have timers", function*() {
+    for (const id of "abcdefg") yield* call(id, "adg".includes(id) ? "add" : "before", "mail")
+    const { entities, next } = yield* Boxes.list({ limit: 2 })
+    assert.deepStrictEqual(entities.map(({ id }) => id), ["a", "d"])
+    assert.deepStrictEqual(yield* ids({ after: next, limit: 2 }), ["g"])
+  })
+
+  test("reports an unreadable entity, and lists the others", function*() {
+    yield* Effect.all([put(yield* EntityStore, writeOf("Box/a")), call("b", "add")])
+    const { unreadable } = yield* Boxes.list()
+    assert.deepStrictEqual(unreadable.map(({ id, reason }) => [id, reason._tag]), [["a", "Unreadable"]])
+    assert.deepStrictEqual(yield* ids(), ["b"])
+  })
+
+  test("outlasts a short outage of the store, and fails after its timeout", function*() {
+    const store = yield* EntityStore
+    const during = Effect.fnUntraced(function*(failures: number) {
+      const list: typeof store.list = (query) =>
+        Effect.suspend(() =>
+          failures-- > 0 ? new EntityStoreError({ operation: "list", cause: "away" }) : store.list(query)
+        )
+      const fiber = yield* Effect.forkChild(Effect.provideService(ids(), EntityStore, { ...store, list }))
+      return yield* Effect.andThen(TestClock.adjust("30 seconds"), Fiber.join(fiber))
+    })
+    assert.isEmpty(yield* during(3))
+    assert.strictEqual(DurableEntity.reasonOf(yield* Effect.flip(during(Infinity)))?._tag, "StoreUnavailable")
+  })
+})
+
+describe("delete", () => {
+  for (const order of ["before", "after"]) {
+    test(
+      `keeps a timer without a time that its handler sets ${order} it, and the entity stays deleted`,
+      function*(mails) {
+        yield* call("a", "add", "x")
+        const updates = yield* collect(Boxes.follow("a"))
+        yield* Effect.all([
+          call("a", order, "mail"),
+          call("new", order, "mail"),
+          call("a", "delete"),
+          EntityTest.restart
+        ])
+        assert.isEmpty(yield* ids())
+        yield* Effect.replicateEffect(advance(5), 4)
+        assert.deepStrictEqual(mails, ["mail ", "mail "])
+        assert.isTrue((yield* (yield* EntityStore).inspect("Box/a"))?.isEmpty)
+        assert.deepStrictEqual(updates.map(({ _tag }) => _tag), ["State", "Deleted"])
+        const late = yield* collect(Boxes.follow("a", { after: updates[0]?.cursor }))
+        assert.deepStrictEqual(late, updates.slice(1))
+      }
+    )
+  }
+
+  test("removes timers with a time, and the timers of other handlers", function*() {
+    yield* Effect.all([call("a", "now", "revive"), call("a", "timed", "revive"), advance(1), advance(10)])
+    assert.isEmpty(yield* call("a", "get"))
+  })
+
+  test("ends when its timer changes the entity", function*() {
+    yield* Effect.all([call("a", "add", "x"), call("a", "before", "revive"), advance(5)])
+    assert.deepStrictEqual((yield* Boxes.list()).entities, [{ id: "a", state: ["revived"] }])
+  })
+})
+
+describe("the events of a deleted entity", () => {
+  const show = (update: DurableEntity.Update<unknown, string>) => update._tag === "Event" ? update.event : update._tag
+
+  const follow = (options: DurableEntity.FollowOptions) =>
+    Effect.map(collect(Boxes.follow("a", options)), (updates) => updates.map(show))
+
+  const addSecrets = Effect.all([call("a", "add", "first secret"), call("a", "add", "second secret")])
+
+  test("are hidden from the cursor 0, also after a restart", function*() {
+    yield* Effect.all([addSecrets, call("a", "delete"), EntityTest.restart])
+    assert.deepStrictEqual(yield* follow({ after: "0" }), ["Gap", "State"])
+    assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap"])
+  })
+
+  test("are hidden from an old cursor while another follower keeps them in the cache", function*() {
+    const connected = yield* collect(Boxes.follow("a"))
+    yield* Effect.all([addSecrets, call("a", "delete"), advance(0)])
+    assert.deepStrictEqual(yield* follow({ after: connected[1]!.cursor }), ["Gap", "State"])
+  })
+
+  test("stay hidden if the deleting call creates the entity again", function*() {
+    yield* Effect.all([addSecrets, call("a", "replace", "new")])
+    assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap", "new"])
+  })
+
+  test("stay hidden in the cache if a later call creates the entity again", function*() {
+    yield* collect(Boxes.follow("a"))
+    yield* Effect.all([addSecrets, call("a", "delete"), call("a", "add", "new"), advance(0)])
+    assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap", "new"])
+  })
+
+  test("stay hidden in the cache after the store has removed the row", function*() {
+    const store = yield* EntityStore
+    yield* collect(Boxes.follow("a"))
+    yield* Effect.all([addSecrets, call("a", "delete"), advance(3600), store.collect(10)])
+    assert.isUndefined(yield* store.inspect("Box/a"))
+    assert.isEmpty(yield* follow({ after: "0" }))
+  })
+
+  test("reach a connected follower, even if the deleting call emits several pages", function*() {
+    const connected = yield* collect(Boxes.follow("a", { after: "0" }))
+    yield* Effect.all([call("a", "close", "600"), advance(1)])
+    assert.deepStrictEqual(connected.map(show), [...new Array<string>(600).fill("closing"), "Deleted"])
+  })
+})
+
+it.effect("a handler cannot change the initial state", () => {
+  const Cart = Entity.make("Cart", [Rpc.make("Push"), Rpc.make("Set", { success: Schema.Int })])
+  const initial = { items: new Array<string>(), counts: new Map<string, number>() }
+  const state = Schema.Struct({
+    items: Schema.Array(Schema.String),
+    counts: Schema.ReadonlyMap(Schema.String, Schema.Int)
+  })
+  const layer = DurableEntity.make(Cart, { state, initial }).toLayer(({ get, id }) => ({
+    Push: () => Effect.map(get, (cart) => void (cart as typeof initial).items.push(id)),
+    Set: () => Effect.map(get, (cart) => (cart as typeof initial).counts.set(id, 1).size)
+  }))
+  return Effect.gen(function*() {
+    const cart = yield* Cart.client
+    assert.include(String(yield* Effect.exit(cart("a").Push())), "not extensible")
+    assert.deepStrictEqual([yield* cart("a").Set(), yield* cart("b").Set()], [1, 1])
+    assert.deepStrictEqual(initial, { items: [], counts: new Map() })
+    assert.isFalse(Object.isFrozen(initial))
+  }).pipe(Effect.provide(Layer.orDie(EntityTest.layer(layer))))
+})
+
+test("withKey also takes the call as its first argument", function*() {
+  yield* DurableEntity.withKey(call("a", "add", "x"), "key")
+  assert.deepStrictEqual(yield* call("a", "add", "x").pipe(DurableEntity.withKey("key")), ["x"])
+})

@@ -1,0 +1,140 @@
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Entity } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import * as DurableEntity from "../../../../src/DurableEntity.ts"
+import { keep } from "../../../../src/internal/durable/state/unknownFields.ts"
+import { advance, makeStore, start, type Store } from "../alone.ts"
+import { outcome } from "../scripts.ts"
+
+const Doc = Entity.make("Doc", [Rpc.make("Edit", { success: Schema.Array(Schema.String) }), Rpc.make("Remind")])
+
+/** Starts one version of the application. `Edit` applies `edit`, and returns the state as JSON. A timer replaces the state. */
+const deploy = Effect.fnUntraced(function*<S extends object>(
+  store: Store,
+  options: Pick<DurableEntity.Options<S>, "state" | "initial">,
+  edit: (state: S) => S,
+  versions?: DurableEntity.Versions
+) {
+  const durable = DurableEntity.make(Doc, {
+    ...options,
+    timer: options.state as Schema.Codec<object, unknown>,
+    versions: { state: versions, timer: versions }
+  })
+  const clientOf = yield* start(
+    Doc,
+    durable.toLayer((state) => ({
+      Edit: () => Effect.map(state.update(edit), (value) => [JSON.stringify(value)]),
+      Remind: () => Effect.flatMap(state.get, (value) => state.setTimer(edit(value), { after: "1 minute" })),
+      onTimer: ({ payload }) => state.update(() => payload as S)
+    })),
+    store
+  )
+  return {
+    edit: (id = "a") => outcome(Effect.flatMap(clientOf(id), (client) => client.Edit())),
+    remind: Effect.flatMap(clientOf("a"), (client) => client.Remind())
+  }
+})
+
+const v1 = { state: Schema.Struct({ count: Schema.Int }), initial: { count: 0 } }
+const v2 = { state: Schema.Struct({ total: Schema.Int }), initial: { total: 0 } }
+type V1 = typeof v1.initial
+type V2 = typeof v2.initial
+const migrations = [{ up: ({ count }: V1) => ({ total: count }), down: ({ total }: V2) => ({ count: total }) }]
+
+const runOld = (store: Store) => deploy(store, v1, ({ count }) => ({ count: count + 1 }))
+const runNew = (store: Store, write?: number) =>
+  deploy(store, v2, ({ total }) => ({ total: total + 1 }), { migrations, write })
+const editOnce = <E, R>(process: Effect.Effect<Effect.Success<ReturnType<typeof runOld>>, E, R>) =>
+  Effect.scoped(Effect.flatMap(process, ({ edit }) => edit()))
+
+describe("versions", () => {
+  it.effect(
+    "old code keeps a new optional field",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      const state = Schema.Struct({ count: Schema.Int, note: Schema.optionalKey(Schema.String) })
+      const newer = deploy(store, { state, initial: { count: 0 } }, (doc) => ({ ...doc, note: `${doc.note ?? ""}!` }))
+      yield* editOnce(newer)
+      yield* Effect.scoped(Effect.flatMap(runOld(store), ({ edit }) => Effect.andThen(edit(), edit())))
+      assert.strictEqual(yield* editOnce(newer), `{"count":2,"note":"!!"}`)
+    })
+  )
+
+  it.effect(
+    "old code serves through the first step of a deploy, and refuses the row after the second",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      const steps = [
+        runOld(store),
+        runNew(store, 1),
+        runOld(store),
+        runNew(store),
+        runNew(store, 1),
+        runNew(store),
+        runOld(store)
+      ]
+      assert.deepStrictEqual(yield* Effect.forEach(steps, editOnce), [
+        `{"count":1}`,
+        `{"total":2}`,
+        `{"count":3}`,
+        `{"total":4}`,
+        `{"total":5}`,
+        `{"total":6}`,
+        "NewerVersion"
+      ])
+    })
+  )
+
+  it.effect(
+    "new code migrates the timers of old code",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      yield* Effect.scoped(Effect.flatMap(runOld(store), ({ remind }) => remind))
+      const { edit } = yield* runNew(store)
+      yield* advance(60)
+      assert.strictEqual(yield* edit(), `{"total":2}`)
+    })
+  )
+
+  it.effect(
+    "old code keeps a timer that it cannot read",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      yield* Effect.scoped(Effect.flatMap(runNew(store), ({ remind }) => remind))
+      yield* Effect.scoped(Effect.andThen(runOld(store), advance(60)))
+      const { edit } = yield* runNew(store)
+      yield* advance(1)
+      assert.strictEqual(yield* edit(), `{"total":2}`)
+    })
+  )
+
+  it.effect(
+    "a row that does not decode stays as it is, and harms no other entity",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      yield* editOnce(runOld(store))
+      const { edit } = yield* deploy(store, v2, (doc) => ({ ...doc }))
+      assert.deepStrictEqual(yield* Effect.all([edit("a"), edit("b")], { concurrency: 2 }), [
+        "Unreadable",
+        `{"total":0}`
+      ])
+      assert.strictEqual(yield* editOnce(runOld(store)), `{"count":2}`)
+    })
+  )
+})
+
+describe("the unknown field x", () => {
+  const known = (stored: unknown): unknown =>
+    JSON.parse(JSON.stringify(stored, (name, json) => name === "x" ? undefined : json))
+
+  it.each([
+    ["stays in a nested object", { a: { b: 1, x: 1 }, c: 1 }, { a: { b: 2, x: 1 } }],
+    ["follows an unchanged element", [{ a: 1, x: 1 }, { a: 2, x: 2 }], [{ a: 2, x: 2 }, { a: 3 }]],
+    ["follows an element with an id", [{ id: 1, x: 1 }, { id: 2, a: 1, x: 2 }], [{ id: 2, a: 2, x: 2 }, { id: 3 }]],
+    ["stays with an element that changes at its index", [{ a: 1, x: 1 }], [{ a: 2, x: 1 }, { a: 3 }]],
+    ["follows an entry of a map", [["k", { a: 1, x: 1 }], ["l", { a: 1, x: 2 }]], [["l", { a: 2, x: 2 }]]],
+    ["goes with its element", [{ id: 1, x: 1 }], [{ id: 2 }]],
+    ["goes when the tag changes", { _tag: "Open", x: 1 }, { _tag: "Closed" }]
+  ])("%s", (_, stored, expected) => assert.deepStrictEqual(keep(stored, known(stored), known(expected)), expected))
+})

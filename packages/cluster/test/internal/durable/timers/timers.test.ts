@@ -1,0 +1,162 @@
+import { assert, describe, it } from "@effect/vitest"
+import { Clock, Effect, Fiber } from "effect"
+import { advance, makeStore, settle, startBox } from "../alone.ts"
+import { add, boxes, type Scripts } from "../scripts.ts"
+
+const scripts: Scripts = {
+  now: (state, script) => state.setTimer(script, { name: "named" }),
+  soon: (state, script) => state.setTimer(script, { after: "10 seconds", name: "named" }),
+  cancel: (state) => state.cancelTimer("named"),
+  fire: (state) => add(state, "fired"),
+  slow: (state) => Effect.all([add(state, "before"), Effect.sleep("5 seconds"), add(state, "after")])
+}
+
+describe("a timer", () => {
+  it.effect(
+    "replaces one with the same name, and can be cancelled",
+    Effect.fnUntraced(function*() {
+      const { run } = yield* startBox(boxes(scripts))
+      yield* Effect.all([run("soon", "fire"), advance(5), run("soon", "fire"), advance(9)])
+      assert.strictEqual(yield* run("get"), "")
+      yield* Effect.all([advance(1), run("soon", "fire"), run("cancel"), advance(60)])
+      assert.strictEqual(yield* run("get"), "fired")
+    })
+  )
+
+  it.effect(
+    "starts only after its commit",
+    Effect.fnUntraced(function*() {
+      let mails = 0
+      const { run, store } = yield* startBox(boxes({ ...scripts, mail: () => Effect.sync(() => mails++) }))
+      // the first timer wakes the entity while the second one waits for the store
+      yield* Effect.all([run("soon", "fire"), advance(9), store.writes.close])
+      yield* Effect.andThen(Effect.forkChild(run("now", "mail")), advance(1))
+      assert.strictEqual(mails, 0)
+      yield* Effect.andThen(store.writes.open, settle)
+      assert.strictEqual(mails, 1)
+    })
+  )
+
+  it.effect(
+    "leaves turns of the event loop to other work while many entities are due",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      yield* Effect.scoped(Effect.gen(function*() {
+        const { clientOf } = yield* startBox(boxes(scripts), store)
+        for (let id = 0; id < 100; id++) yield* (yield* clientOf(`${id}`)).Run({ name: "soon", text: "count" })
+      }))
+      yield* advance(10)
+      let fired = 0
+      const seen = new Set<number>()
+      const watcher = yield* Effect.forkChild(Effect.repeat(Effect.yieldNow, { until: () => seen.add(fired).has(100) }))
+      yield* startBox(boxes({ count: () => Effect.sync(() => fired++) }), store)
+      yield* Fiber.join(watcher)
+      assert.isAbove(seen.size, 2)
+    })
+  )
+
+  it.effect(
+    "sees only stored state",
+    Effect.fnUntraced(function*() {
+      const seen: Array<string> = []
+      const { run, store } = yield* startBox(
+        boxes({ ...scripts, look: (state) => Effect.map(state.get, (list) => seen.push(...list)) })
+      )
+      yield* Effect.all([
+        run("soon", "look"),
+        advance(9),
+        store.writes.close,
+        Effect.forkChild(run("add", "x")),
+        advance(1)
+      ])
+      assert.isEmpty(seen)
+      yield* Effect.andThen(store.writes.open, settle)
+      assert.deepStrictEqual(seen, ["x"])
+    })
+  )
+
+  it.effect(
+    "lets calls run while it waits, and loses no update",
+    Effect.fnUntraced(function*() {
+      const { run } = yield* startBox(boxes(scripts))
+      yield* Effect.andThen(run("now", "slow"), advance(1))
+      assert.strictEqual(yield* run("add", "call"), "call")
+      yield* advance(4)
+      assert.strictEqual(yield* run("get"), "call,before,after")
+    })
+  )
+
+  it.effect.each(["before", "after"])(
+    "does not undo a change with a value from before its wait: it writes %s the wait",
+    Effect.fnUntraced(function*(when) {
+      const stale: Scripts[string] = Effect.fnUntraced(function*(state) {
+        const old = yield* state.get
+        const steps = [state.update(() => [...old, "timer"]), Effect.sleep("2 seconds")]
+        yield* Effect.all(when === "before" ? steps : steps.toReversed())
+      })
+      const { run } = yield* startBox(boxes({ ...scripts, stale }))
+      yield* Effect.all([run("now", "stale"), advance(1), run("add", "call"), advance(1), advance(2)])
+      assert.strictEqual(yield* run("get"), "call,timer")
+    })
+  )
+
+  it.effect(
+    "does not delete a change that it has not seen",
+    Effect.fnUntraced(function*() {
+      const clean: Scripts[string] = Effect.fnUntraced(function*(state) {
+        if ((yield* state.get).length === 0) yield* Effect.delay(state.delete, "2 seconds")
+      })
+      const { run } = yield* startBox(boxes({ ...scripts, clean }))
+      yield* Effect.all([run("now", "clean"), advance(1), run("add", "call"), advance(5)])
+      assert.strictEqual(yield* run("get"), "call")
+    })
+  )
+
+  it.effect(
+    "is alone with the state between two waits, also on a busy entity",
+    Effect.fnUntraced(function*() {
+      const { run } = yield* startBox(boxes({
+        ...scripts,
+        busy: (state) => Effect.andThen(Effect.yieldNow, add(state, "call")),
+        count: Effect.fnUntraced(function*(state) {
+          const { length } = yield* state.get
+          // Effect would normally let other fibers run during this loop
+          for (let step = 0; step < 20_000; step++) yield* Effect.sync(() => step)
+          yield* add(state, String(length))
+        })
+      }))
+      const callers = yield* Effect.forEach(Array(8), () => Effect.forkChild(Effect.replicateEffect(run("busy"), 10)))
+      yield* Effect.andThen(run("now", "count"), Fiber.joinAll(callers))
+      const list = (yield* run("get")).split(",")
+      const position = list.findIndex((text) => text !== "call")
+      assert.strictEqual(list[position], String(position))
+      assert.isBelow(position, 60)
+    })
+  )
+
+  it.effect(
+    "changes nothing if it is cancelled while it runs",
+    Effect.fnUntraced(function*() {
+      const stubborn: Scripts[string] = (state) => Effect.exit(scripts.slow!(state, ""))
+      const { run } = yield* startBox(boxes({ ...scripts, stubborn }))
+      yield* Effect.all([run("now", "stubborn"), advance(1), run("cancel"), advance(10)])
+      assert.strictEqual(yield* run("get"), "")
+    })
+  )
+
+  it.effect(
+    "that fails or hangs pauses longer each time, and keeps its id",
+    Effect.fnUntraced(function*() {
+      const attempts: Array<readonly [string, number]> = []
+      const flaky: Scripts[string] = Effect.fnUntraced(function*(state, id) {
+        attempts.push([id, (yield* Clock.currentTimeMillis) / 1000])
+        yield* add(state, "fired")
+        yield* [Effect.fail("error"), Effect.die("defect"), Effect.never][attempts.length - 1] ?? Effect.void
+      })
+      const { run } = yield* startBox(boxes({ ...scripts, flaky }, { timerTimeout: "2 seconds" }))
+      yield* Effect.andThen(run("now", "flaky"), Effect.replicateEffect(advance(1), 20))
+      assert.deepStrictEqual(attempts, [0, 1, 3, 9].map((time) => [attempts[0]![0], time]))
+      assert.strictEqual(yield* run("get"), "fired")
+    })
+  )
+})
