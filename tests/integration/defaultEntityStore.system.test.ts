@@ -21,7 +21,7 @@ const counter = (type: string) => {
 }
 const [visits, likes] = [counter("Visits"), counter("Likes")]
 
-const Cluster = GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+const Cluster = GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 4 } })
 
 const machine = Effect.gen(function*() {
   const localDirectory = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
@@ -80,7 +80,7 @@ describe("the default store", { timeout: 30_000 }, () => {
       }))
   }
 
-  it.live("exists only with local discovery", () =>
+  it.live("exists only with local discovery or a database URL", () =>
     Effect.gen(function*() {
       const Node = NodeGossip.layer({ discovery: "seeds", host: "127.0.0.1", port: 0, socket: false })
       const App = visits.layer.pipe(

@@ -44,9 +44,9 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import * as Stream from "effect/Stream"
 import * as ClusterStatus from "./ClusterStatus.ts"
 import * as GossipRunnerStorage from "./GossipRunnerStorage.ts"
-import * as SqlDatabase from "./internal/database/sqlDatabase.ts"
-import * as SqlRunners from "./internal/database/sqlRunners.ts"
 import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
+import * as SqlDatabase from "./internal/shards/database/sqlDatabase.ts"
+import * as SqlRunners from "./internal/shards/database/sqlRunners.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -55,29 +55,32 @@ import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
 /**
  * The place of shard locks and messages.
  *
- * | storage  | shard locks                             | messages                            |
- * | -------- | --------------------------------------- | ----------------------------------- |
- * | `"sql"`  | the database of the `SqlClient`         | the same database                   |
- * | `"none"` | the leases of the node                  | not stored                          |
- * | `"byo"`  | the `RunnerStorage` in the context      | the `MessageStorage` in the context |
+ * | storage    | shard locks                             | messages                            |
+ * | ---------- | --------------------------------------- | ----------------------------------- |
+ * | `"sql"`    | the database of the `SqlClient`         | the same database                   |
+ * | `"leases"` | the leases of the node                  | not stored                          |
+ * | `"byo"`    | the `RunnerStorage` in the context      | the `MessageStorage` in the context |
  *
  * **Gotchas**
  *
  * With `"sql"`, PostgreSQL needs a pool of at least two connections. Behind a pooler in transaction mode, such as
  * PgBouncer, it also needs `shardLockDisableAdvisory`. Otherwise the layer fails with `InvalidOption`.
  *
+ * Stop all runners before a change to or from `"leases"`, because an entity could otherwise run twice. A starting runner
+ * takes no shards while gossip shows a runner with the other kind of locks.
+ *
  * Without `"byo"`, a provided `RunnerStorage` or `MessageStorage` fails the start with `InvalidOption`.
  *
- * With `"none"`, the runner includes `Lease.layer`, and shares its service with the application. So it fails with
+ * With `"leases"`, the runner includes `Lease.layer`, and shares its service with the application. So it fails with
  * `NoLeaseStore` if the node has no lease store.
  *
- * With `"none"`, messages are lost when their runner dies, so `ClusterCron`, workflows and persisted RPCs do not work.
+ * With `"leases"`, messages are lost when their runner dies, so `ClusterCron`, workflows and persisted RPCs do not work.
  * Use `Lease.cron` for scheduled jobs.
  *
  * @category options
  * @since 0.1.0
  */
-export type Storage = "sql" | "none" | "byo"
+export type Storage = "sql" | "leases" | "byo"
 
 /**
  * Options of a runner.
@@ -146,7 +149,7 @@ const refuseIgnoredStorage = Effect.fnUntraced(function*(storage: string) {
   return yield* fail(new InvalidOption({ option: "storage", problem }))
 })
 
-const layerOf = (options: Options<"sql"> | Options<"none"> | Options<"byo">) => {
+const layerOf = (options: Options<"sql"> | Options<"leases"> | Options<"byo">) => {
   switch (options.storage) {
     case "sql": {
       const withDatabase = Layer.provide(SqlDatabase.layer(options.lockTimeout))
@@ -156,7 +159,7 @@ const layerOf = (options: Options<"sql"> | Options<"none"> | Options<"byo">) => 
         withDatabase(SqlDatabase.layerMessages)
       ) satisfies FailsWith<never>
     }
-    case "none":
+    case "leases":
       return Layer.provide(layerLeases(options, MessageStorage.layerNoop), providedOrNewLease) satisfies FailsWith<
         OpenError | Lease.StartError
       >
@@ -179,14 +182,14 @@ export const layer = <S extends Storage>(
   | ClusterStatus.ClusterStatus
   | ("byo" extends S ? never : MessageStorage.MessageStorage),
   | StartError
-  | ("none" extends S ? OpenError | Lease.StartError : never),
+  | ("leases" extends S ? OpenError | Lease.StartError : never),
   | Gossip.Services
   | ("sql" extends S ? SqlClient : never)
   | ("byo" extends S ? RunnerStorage | MessageStorage.MessageStorage : never)
 > => {
   // Check the option at run time, because Node runs TypeScript without a type check.
-  if (!["none", "sql", "byo"].includes(options?.storage)) {
-    const problem = `expected none, sql or byo, got ${options?.storage}. Durable entities need only none`
+  if (!["leases", "sql", "byo"].includes(options?.storage)) {
+    const problem = `expected leases, sql or byo, got ${options?.storage}. Durable entities need only leases`
     return Layer.effectDiscard(fail(new InvalidOption({ option: "storage", problem }))) as never
   }
   const runner: Layer.Layer<

@@ -8,8 +8,8 @@ import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 import { EntityStore, layerMemory } from "../../../src/EntityStore.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
-import { fail } from "../../../src/internal/durable/answers.ts"
-import { Overloaded, reasonOf } from "../../../src/internal/durable/errors.ts"
+import { fail } from "../../../src/internal/messages/answers.ts"
+import { Overloaded, reasonOf } from "../../../src/internal/messages/errors.ts"
 import { changeStore, inCluster } from "./cluster.ts"
 import { add, Box, boxes, call, declare, outcome, type Scripts } from "./scripts.ts"
 
@@ -451,7 +451,9 @@ describe("followers", () => {
     layer: ({ name }) => {
       const clientOnly = name === "n1"
       return (clientOnly ? Layer.empty : Layer.provide(boxes({}, { maxSize: 300 }), layerMemory)).pipe(
-        Layer.provideMerge(GossipCluster.layer({ storage: "none", clientOnly, shardingConfig: { shardsPerGroup: 4 } })),
+        Layer.provideMerge(
+          GossipCluster.layer({ storage: "leases", clientOnly, shardingConfig: { shardsPerGroup: 4 } })
+        ),
         Layer.provide(Lease.layer())
       )
     }

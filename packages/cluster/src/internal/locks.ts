@@ -1,0 +1,35 @@
+/** Helpers for the storages of shard locks. */
+import { PersistenceError } from "effect/cluster/ClusterError"
+import type { RunnerStorage } from "effect/cluster/RunnerStorage"
+import type { ShardId } from "effect/cluster/ShardId"
+import type { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Context from "effect/Context"
+import * as Duration from "effect/Duration"
+
+/** The storages whose locks are leases. An application can also provide one of them with `storage: "byo"`. */
+export const leaseStorages = new WeakSet<RunnerStorage["Service"]>()
+
+/** Returns the lifetime of a lock, and the time between two refreshes by Effect, in milliseconds. */
+export const lockTimes = (config: ShardingConfig["Service"]) => {
+  const expiration = Duration.toMillis(config.shardLockExpiration)
+  return { expiration, interval: Math.min(Duration.toMillis(config.shardLockRefreshInterval), expiration / 3) }
+}
+
+/**
+ * How long a runner uses a lock that it cannot extend, in milliseconds. If it is `undefined`, `shardLockExpiration`
+ * applies.
+ */
+export const LockTimeout = Context.Reference<number | undefined>("@effect-gossip/cluster/LockTimeout", {
+  defaultValue: () => undefined
+})
+
+export const lockError = (text: string) => new PersistenceError({ cause: new Error(text) })
+
+/**
+ * A function that returns whether this runner still holds the lock of a shard, judged by its own clock and without a
+ * query. The storage of the locks provides this function. The result must be `false` while the storage's `refresh`
+ * fails.
+ */
+export const HoldsLock = Context.Reference<(shard: ShardId) => boolean>("@effect-gossip/cluster/HoldsLock", {
+  defaultValue: () => () => true
+})
