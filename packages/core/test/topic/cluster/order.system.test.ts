@@ -295,7 +295,8 @@ describe("gaps", () => {
         const log = yield* follow(sim, "n1")
         yield* Effect.andThen(sim.inject(Fault.pause("n1", { for: "60 seconds" })), sim.advance("30 seconds"))
         yield* Effect.andThen(publish(sim, "n0", [1]), sim.advance("50 seconds"))
-        assert.deepStrictEqual(log, ["gap"])
+        // A long outage can cause several gaps. This count is the same whether the pause begins at the join or later.
+        assert.deepStrictEqual(log, ["gap", "gap"])
       })
   )
 
