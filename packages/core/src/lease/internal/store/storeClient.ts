@@ -176,7 +176,7 @@ export const make = Effect.fnUntraced(function*(
     }
   })
 
-  /** Wakes those who wait for the result of a round. `updated` is `undefined` if the round has failed. */
+  /** Wakes the fibers that wait for the result of a round. `updated` is `undefined` if the round has failed. */
   const notify = Effect.fnUntraced(function*(updated: LeaseTable | undefined) {
     for (const [name, turn] of Array.from(turns)) {
       const isStandby = leases.isScheduled(name) && leases.isWaiting(name)
