@@ -11,6 +11,7 @@
  */
 import * as Effect from "effect/Effect"
 import type { Address } from "../../Address.ts"
+import { codecOf } from "../../internal/codec.ts"
 import { Broken, type Ended, GossipError } from "../../internal/errors.ts"
 import type { DirectoryProtocol } from "../directory.ts"
 import type { AttachOptions, KernelMachine } from "../kernel.ts"
@@ -18,7 +19,7 @@ import type { AnyMessage, MemberChange, Sender } from "../Protocol.ts"
 import type { Actor } from "./actor.ts"
 import type { Cell } from "./counters.ts"
 import { endOfMessage } from "./frame.ts"
-import { decodeFor, type Endpoint } from "./link/routes.ts"
+import type { Endpoint } from "./link/routes.ts"
 import { MachineContext } from "./machineContext.ts"
 
 /** A command from the application. Its action runs on a state machine, and calls `complete` to resume the caller. */
@@ -125,7 +126,7 @@ export class SupervisedProtocol implements Endpoint {
   // `decode`, `receive` and `piggyback` run for each datagram, so they avoid the closures of `guard`
   decode(bytes: Uint8Array): AnyMessage | undefined {
     try {
-      return decodeFor(this.protocol, bytes)
+      return codecOf(this.protocol.messages).decode(bytes)
     } catch (cause) {
       this.fail(cause)
       return undefined
