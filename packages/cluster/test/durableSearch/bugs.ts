@@ -6,7 +6,7 @@ import * as Schedule from "effect/Schedule"
 import * as Plant from "../../../core/test/planted/plant.ts"
 import { EntityStore, type Write } from "../../src/EntityStore.ts"
 import { RecentCalls } from "../../src/internal/durable/calls/recentCalls.ts"
-import { Turns } from "../../src/internal/durable/turns.ts"
+import { Mutex } from "../../src/internal/durable/mutex.ts"
 import type { Troubles } from "./troubles.ts"
 import { Alarm } from "./workers.ts"
 
@@ -53,8 +53,8 @@ const withoutMarks = Layer.effect(
   }))
 )
 
-const withSharedTurns = Plant.method(Turns.prototype, "join", (join) => {
-  const shared = new Turns()
+const withSharedMutex = Plant.method(Mutex.prototype, "join", (join) => {
+  const shared = new Mutex()
   return () => join.call(shared)
 })
 
@@ -72,7 +72,7 @@ export const bugs: Record<string, Bug> = {
     problem: /^not isolated: a timer has killed/
   },
   "a hanging call blocks other entities": {
-    plant: withSharedTurns,
+    plant: withSharedMutex,
     troubles: { hanging: 1 },
     problem: /^not isolated: (call|timer) \d+ of/
   }

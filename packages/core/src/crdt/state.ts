@@ -4,16 +4,16 @@
  * A dot identifies one write of a replica, which is one incarnation of a node. A state consists of a dot store, which
  * holds the data under their dots, and a causal context, which is the set of all dots that the state has seen. The
  * context stores write numbers as *runs* of consecutive numbers, such as 1 to 7. It no longer tracks the single writes
- * of old, *retired* incarnations, and keeps only a hash of them, the *digest* (`causalContext.ts`). A *seal* announces
- * the next retirement (`seal.ts`).
+ * of old, *retired* incarnations, and keeps only a hash of them, the *digest* (`causalContext.ts`). A *notice*
+ * announces the next retirement (`retirementNotice.ts`).
  *
  * The first line below lists the fields of an encoded state, and the other lines expand them. `kinds` are numbers that
  * identify the type of the CRDT.
  *
  * ```text
- *  kinds · retired · seal · number of nodes · nodes · store
+ *  kinds · retired · notice · number of nodes · nodes · store
  *  retired:      number of runs · runs of incarnations · digest, if there are runs
- *  seal:         0, or round · bound · digest · age
+ *  notice:       0, or round · bound · digest · age
  *  node:         name · number of incarnations · incarnations
  *  incarnation:  difference from the one before · number of runs · runs
  *  run:          gap before it · its length less one
@@ -47,7 +47,7 @@ import {
 import { maxStateSize, StateReader, StateWriter } from "./internal/codec.ts"
 import { invalidArgument } from "./internal/crdtError.ts"
 import type { DotStore } from "./internal/dotStore.ts"
-import { isSameSeal, joinSeals, readSeal, type Seal, writeSeal } from "./seal.ts"
+import { isSameNotice, joinNotices, readNotice, type RetirementNotice, writeNotice } from "./retirementNotice.ts"
 
 /** A state or a delta. */
 export interface State<S> {
@@ -55,7 +55,7 @@ export interface State<S> {
   /** All writes that the state has seen, including removed and replaced ones. @internal */
   readonly context: Context
   /** The latest announcement of a retirement. @internal */
-  readonly seal?: Seal
+  readonly notice?: RetirementNotice
 }
 
 const isNodeId = Schema.is(NodeId)
@@ -68,12 +68,15 @@ export const merge = <S>(kind: DotStore<S>, a: State<S>, b: State<S>): State<S> 
   if (a === b) return a
   const store = kind.join(a.store, a.context, b.store, b.context)
   const context = unite(a.context, b.context)
-  const seal = joinSeals(a.seal, b.seal)
-  return store === a.store && context === a.context && seal === a.seal ? a : { store, context, ...(seal && { seal }) }
+  const notice = joinNotices(a.notice, b.notice)
+  return store === a.store && context === a.context && notice === a.notice
+    ? a
+    : { store, context, ...(notice && { notice }) }
 }
 
 export const isEqual = <S>(kind: DotStore<S>, a: State<S>, b: State<S>): boolean =>
-  a === b || (isEqualContext(a.context, b.context) && isSameSeal(a.seal, b.seal) && kind.isEqual(a.store, b.store))
+  a === b ||
+  (isEqualContext(a.context, b.context) && isSameNotice(a.notice, b.notice) && kind.isEqual(a.store, b.store))
 
 /** Returns all dots of a store. */
 export const dotsOf = <S>(kind: DotStore<S>, store: S): ReadonlyArray<Dot> => {
@@ -168,7 +171,7 @@ export const encode = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, state
   const { digest, nodes, retired } = state.context
   writeRuns(writer, retired, 0)
   if (retired.length > 0) writer.uint32(digest)
-  writeSeal(writer, state.seal)
+  writeNotice(writer, state.notice)
   const table = new Map<string, IdMap<number>>()
   let index = 0
   const named = incarnationsOf(kind, state)
@@ -233,11 +236,11 @@ const readIncarnations = (
 const readRetirement = (reader: StateReader) => {
   const retired = readRuns(reader, 0)
   const digest = retired.length > 0 ? reader.uint32() : 0
-  const seal = readSeal(reader)
-  if ((retired.at(-1) ?? 0) >= maxIncarnation || (seal?.below ?? 0) > maxIncarnation) {
+  const notice = readNotice(reader)
+  if ((retired.at(-1) ?? 0) >= maxIncarnation || (notice?.below ?? 0) > maxIncarnation) {
     throw new Malformed(`incarnations of at most ${maxIncarnation}`)
   }
-  return { retired, digest, seal }
+  return { retired, digest, notice }
 }
 
 const read = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, reader: StateReader): State<S> => {
@@ -245,7 +248,7 @@ const read = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, reader: StateR
     if (reader.number() !== number) throw new Malformed("a state of this kind")
   }
   const table: Array<Replica> = []
-  const { digest, retired, seal } = readRetirement(reader)
+  const { digest, retired, notice } = readRetirement(reader)
   const nodes = new Map<string, RunsByIncarnation>()
   const context = { nodes, retired, digest }
   let last = ""
@@ -272,7 +275,7 @@ const read = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, reader: StateR
   table.forEach(({ incarnation }, index) => {
     if (!isNamed[index] && isRetired(context, incarnation)) throw new Malformed("no incarnations without writes")
   })
-  return { store, context, ...(seal && { seal }) }
+  return { store, context, ...(notice && { notice }) }
 }
 
 /**

@@ -3,7 +3,7 @@ import { Malformed } from "../internal/bytes.ts"
 import { empty, of, type Replica } from "./causalContext.ts"
 import { maxStateSize } from "./internal/codec.ts"
 import type { DotStore } from "./internal/dotStore.ts"
-import type { Seal } from "./seal.ts"
+import type { RetirementNotice } from "./retirementNotice.ts"
 import { decode, dotsOf, encode, mayLoseWrites, merge, retire, type State } from "./state.ts"
 
 /** The operations on the states of a CRDT. */
@@ -16,8 +16,8 @@ export interface States<S> {
   readonly encode: (state: S) => Uint8Array | undefined
   /** Merges two states. Returns `a` itself if `b` contains nothing new. */
   readonly merge: (a: S, b: S) => S
-  /** Returns the delta that contains only a seal, which announces that old replicas will be retired. */
-  readonly seal: (seal: Seal) => S
+  /** Returns the delta that contains only a notice, which announces that old replicas will be retired. */
+  readonly notice: (notice: RetirementNotice) => S
   /**
    * Returns the delta that retires the incarnations below a bound, or `undefined` if there are none. To save space, a
    * state no longer tracks the single writes of retired incarnations.
@@ -45,7 +45,7 @@ export const statesOf = <S>(
     return bytes.length > maxStateSize ? undefined : bytes
   },
   merge: (a, b) => merge(store, a, b),
-  seal: (seal) => ({ store: store.bottom, context: empty, seal }),
+  notice: (notice) => ({ store: store.bottom, context: empty, notice }),
   retire: (state, bound) => retire(store, state, bound),
   reassign: (state, replica, incarnation) => {
     const reassigned = store.reassign(state.store, replica, incarnation)

@@ -52,7 +52,7 @@ export class KeyLocks {
         this.#held.set(key, [])
         return Effect.void
       }
-      const turn = Effect.callback<void>((resume) => {
+      const awaitLock = Effect.callback<void>((resume) => {
         const next = () => resume(Effect.void)
         waiting.push(next)
         return Effect.sync(() => {
@@ -62,7 +62,7 @@ export class KeyLocks {
       })
       // `release` resumes this fiber synchronously. Yield, because the call stack would otherwise grow with each fiber
       // that releases the lock immediately.
-      return Effect.andThen(restore(turn), Effect.yieldNow)
+      return Effect.andThen(restore(awaitLock), Effect.yieldNow)
     })
   }
 

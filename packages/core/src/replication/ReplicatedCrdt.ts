@@ -320,7 +320,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     strategy: Option.getOrUndefined(yield* Effect.serviceOption(Strategy)),
     onChanges: (changes) => {
       const { store } = changes.at(-1)!.state as State
-      // Notify the subscribers only if the data in `store` have changed. A seal, which announces the retirement of
+      // Notify the subscribers only if the data in `store` have changed. A notice, which announces the retirement of
       // former writers, changes the state but not its value.
       if (store !== publishedStore) subscriptions.publish("Changed")
       publishedStore = store

@@ -31,14 +31,14 @@ const responses = toCodec(SessionResponse)
 
 /** Returns valid requests and responses of all kinds. */
 const messages = () => {
-  const turns = strategies.flatMap((strategy) => [
-    ...reconcile(filled(1, 200, "a", 200), filled(2, 200, "b", 250), { strategy }).turns,
-    ...reconcile(filled(1, 200, "a", 4), filled(2, 200, "b", 3), { strategy }).turns
+  const roundTrips = strategies.flatMap((strategy) => [
+    ...reconcile(filled(1, 200, "a", 200), filled(2, 200, "b", 250), { strategy }).roundTrips,
+    ...reconcile(filled(1, 200, "a", 4), filled(2, 200, "b", 3), { strategy }).roundTrips
   ])
   return {
-    requests: turns.map(({ request }) => request),
+    requests: roundTrips.map(({ request }) => request),
     responses: [
-      ...turns.map(({ response }) => response),
+      ...roundTrips.map(({ response }) => response),
       { _tag: "SetsEqual" },
       { _tag: "SymbolsExpired" },
       { _tag: "EntriesTransferred" }

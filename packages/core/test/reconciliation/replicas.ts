@@ -90,7 +90,7 @@ export const filled = (instance: number, common: number, prefix: string, own: nu
 const requests = toCodec(SessionRequest)
 const responses = toCodec(SessionResponse)
 
-export interface Turn {
+export interface RoundTrip {
   readonly request: SessionRequest
   readonly response: SessionResponse
   readonly requestBytes: number
@@ -99,7 +99,7 @@ export interface Turn {
 
 export interface Watched {
   readonly session: Session<string>
-  readonly turns: ReadonlyArray<Turn>
+  readonly roundTrips: ReadonlyArray<RoundTrip>
   /** Total size of all messages without their entries, in bytes. `valueBytes` is the size of the entries. */
   readonly metadataBytes: number
   readonly valueBytes: number
@@ -128,7 +128,7 @@ export const reconcile = (
 ): Watched => {
   const options = { ...defaults, ...given }
   const session = new Session(a, options)
-  const turns: Array<Turn> = []
+  const roundTrips: Array<RoundTrip> = []
   let [bytes, valueBytes] = [0, 0]
   for (let request = session.next(); request !== undefined; request = session.next()) {
     const sent = Schema.encodeSync(requests)(request)
@@ -140,11 +140,11 @@ export const reconcile = (
     )
     if (response === undefined) throw new Error(`a request was refused: ${request._tag}`)
     const received = Schema.encodeSync(responses)(response)
-    turns.push({ request, response, requestBytes: sent.length, responseBytes: received.length })
+    roundTrips.push({ request, response, requestBytes: sent.length, responseBytes: received.length })
     bytes += sent.length + received.length
     valueBytes += sizeOfEntries(request) + sizeOfEntries(response)
     between()
     session.receive(Schema.decodeSync(responses)(received))
   }
-  return { session, turns, metadataBytes: bytes - valueBytes, valueBytes }
+  return { session, roundTrips, metadataBytes: bytes - valueBytes, valueBytes }
 }

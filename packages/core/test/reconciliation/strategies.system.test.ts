@@ -15,9 +15,9 @@ describe("rateless", () => {
       for (let run = 0; run < 5; run++) {
         const [a, b] = [filled(1, 200, "a", 80), filled(2, 200, "b", 90)]
         let version = 1
-        let turns = 0
+        let roundTrips = 0
         const { session } = reconcile(a, b, { strategy: "rateless" }, () => {
-          turns++
+          roundTrips++
           version++
           for (const replica of [a, b].filter((_, i) => writers.includes("ab"[i]!))) {
             replica.set(`new ${version}`, 1, "value")
@@ -25,7 +25,7 @@ describe("rateless", () => {
             replica.delete(`common ${199 - version}`)
           }
         })
-        assert.isAbove(turns, 12)
+        assert.isAbove(roundTrips, 12)
         assert.strictEqual(session.outcome, "Reconciled")
         assert.isFalse(session.report.hasFallenBack)
         assert.isBelow(session.report.symbols, 500)
@@ -54,10 +54,10 @@ describe("rateless", () => {
 
 describe("ranges", () => {
   it("range comparison finds a single difference among 5000 entries with less than 700 bytes in at most 4 round trips", () => {
-    const { metadataBytes, turns } = reconcile(filled(1, 5000, "a", 1), filled(2, 5000, "b", 0), {
+    const { metadataBytes, roundTrips } = reconcile(filled(1, 5000, "a", 1), filled(2, 5000, "b", 0), {
       strategy: "ranges"
     })
-    assert.isAtMost(turns.length, 4)
+    assert.isAtMost(roundTrips.length, 4)
     assert.isBelow(metadataBytes, 700)
   })
 })
@@ -100,9 +100,9 @@ describe("a session", () => {
   it("sends all entries to a new node with less than 5% overhead", () => {
     for (const strategy of strategies) {
       const [a, b] = [filled(1, 0, "a", 0), filled(2, 5000, "b", 0)]
-      const { metadataBytes, turns, valueBytes } = reconcile(a, b, { strategy })
+      const { metadataBytes, roundTrips, valueBytes } = reconcile(a, b, { strategy })
       assert.deepStrictEqual(a.content, b.content)
-      assert.isTrue("entries" in turns[0]!.response)
+      assert.isTrue("entries" in roundTrips[0]!.response)
       // do not count the length of each entry, which takes one byte
       assert.isBelow(metadataBytes - 5000, valueBytes / 20)
     }

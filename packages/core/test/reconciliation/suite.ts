@@ -9,7 +9,7 @@ import { reconcile, TestReplica, type Watched } from "./replicas.ts"
 const text = new TextDecoder()
 
 /** Returns the keys of the entries that each side has sent. */
-const sent = ({ turns }: Pick<Watched, "turns">) => {
+const sent = ({ roundTrips }: Pick<Watched, "roundTrips">) => {
   const keysIn = (message: object): ReadonlyArray<string> => {
     const keys: Array<string> = []
     if ("entries" in message) {
@@ -18,8 +18,8 @@ const sent = ({ turns }: Pick<Watched, "turns">) => {
     return keys
   }
   return {
-    pushed: turns.flatMap(({ request }) => keysIn(request)),
-    pulled: turns.flatMap(({ response }) => keysIn(response))
+    pushed: roundTrips.flatMap(({ request }) => keysIn(request)),
+    pulled: roundTrips.flatMap(({ response }) => keysIn(response))
   }
 }
 
@@ -29,12 +29,12 @@ const itemsIn = (bytes: Uint8Array | undefined): ReadonlyArray<string> => {
 }
 
 /** Returns the items that each node requested and received. */
-const wanted = ({ turns }: Watched) => ({
-  byOpener: turns.flatMap(({ request, response }) => {
+const wanted = ({ roundTrips }: Watched) => ({
+  byOpener: roundTrips.flatMap(({ request, response }) => {
     const wants = itemsIn("wants" in request ? request.wants : undefined)
     return wants.slice(0, "served" in response && response.served !== undefined ? response.served : wants.length)
   }),
-  byPeer: turns.flatMap(({ response }) => itemsIn("wants" in response ? response.wants : undefined))
+  byPeer: roundTrips.flatMap(({ response }) => itemsIn("wants" in response ? response.wants : undefined))
 })
 
 const assertNoRepeats = (values: ReadonlyArray<string>, what: string) =>
@@ -72,7 +72,7 @@ export const reconciles = (strategy: Strategy): void => {
         const { a, b } = replicas(size, 0, 0)
         const watched = reconcile(a, b, { strategy })
         assert.strictEqual(watched.session.outcome, "Reconciled")
-        assert.strictEqual(watched.turns.length, 1)
+        assert.strictEqual(watched.roundTrips.length, 1)
         assert.isAtMost(watched.metadataBytes, 40)
         assert.strictEqual(watched.valueBytes, 0)
       })
@@ -115,19 +115,19 @@ export const reconciles = (strategy: Strategy): void => {
 
     it("sends many entries with little overhead, and at most maxEntries per message", () => {
       const { a, b } = replicas(0, 0, 30_000, { value: "v".repeat(50) })
-      const { metadataBytes, turns, valueBytes } = reconcile(a, b, { strategy })
+      const { metadataBytes, roundTrips, valueBytes } = reconcile(a, b, { strategy })
       assertEqual(a, b)
-      for (const turn of turns) assert.isAtMost(sent({ turns: [turn] }).pulled.length, maxEntries)
-      assert.isAtMost(turns.length, 60)
+      for (const roundTrip of roundTrips) assert.isAtMost(sent({ roundTrips: [roundTrip] }).pulled.length, maxEntries)
+      assert.isAtMost(roundTrips.length, 60)
       assert.isAtMost(metadataBytes, valueBytes / 20)
     })
 
     it("the first request and its response each fit into a datagram", () => {
       const { a, b } = replicas(0, 2000, 1000)
-      const [turn] = reconcile(a, b, { strategy }).turns
-      assert.isAtMost(turn!.requestBytes, 40)
+      const [roundTrip] = reconcile(a, b, { strategy }).roundTrips
+      assert.isAtMost(roundTrip!.requestBytes, 40)
       // leave space for the header of a frame
-      assert.isAtMost(turn!.responseBytes, 1390)
+      assert.isAtMost(roundTrip!.responseBytes, 1390)
     })
 
     it("reconciles sets of any size", () => {
@@ -183,7 +183,7 @@ export const reconciles = (strategy: Strategy): void => {
       for (const size of [10, 1000, maxEntrySize(maxBytes) - 20]) {
         const { a, b, keys } = replicas(100, 60, 70, { value: "x".repeat(size) })
         const watched = reconcile(a, b, { strategy, maxBytes })
-        for (const { requestBytes, responseBytes } of watched.turns) {
+        for (const { requestBytes, responseBytes } of watched.roundTrips) {
           assert.isAtMost(requestBytes, maxBytes)
           assert.isAtMost(responseBytes, maxBytes)
         }

@@ -365,34 +365,34 @@ describe("ReplicaStore", () => {
     const problems = (...found: Array<Parameters<typeof recover>[1]>) =>
       found.map((pieces) => restored(spaceId, pieces, true).losses.map(({ problem }) => problem).join("; "))
     const end = (number: number) => ({ kind: Kind.end, number })
-    const sealed = (number: number) => ({ kind: Kind.sealed, number })
+    const finished = (number: number) => ({ kind: Kind.finished, number })
     assert.deepStrictEqual(
       problems(
-        { snapshots: [], logs: [log("a", 1, batchFrame(1), sealed(2))] },
+        { snapshots: [], logs: [log("a", 1, batchFrame(1), finished(2))] },
         { snapshots: [], logs: [log("b", 2, batchFrame(2), end(3))] },
         { snapshots: [snapshotOf(1, "s")], logs: [] },
         { snapshots: [], logs: [log("a", 1, batchFrame(1), batchFrame(1), end(2))] },
         { snapshots: [], logs: [log("a", 1, batchFrame(1), batchFrame(3), end(4))] },
-        { snapshots: [], logs: [log("a", 1, batchFrame(1), sealed(2)), log("b", 2, batchFrame(2), end(3))] },
-        // valid: the next log was started before the previous one was sealed
+        { snapshots: [], logs: [log("a", 1, batchFrame(1), finished(2)), log("b", 2, batchFrame(2), end(3))] },
+        // valid: the next log was started before the previous one was finished
         { snapshots: [], logs: [log("a", 1, batchFrame(1), end(2)), log("b", 2, end(2))] },
-        // valid: the mark that seals the first log is incomplete, but the next log continues without a gap
+        // valid: the mark that finishes the first log is incomplete, but the next log continues without a gap
         {
           snapshots: [],
           logs: [
-            { ...log("a", 1, batchFrame(1)), bytes: encode(spaceId, batchFrame(1), sealed(2)).slice(0, -5) },
+            { ...log("a", 1, batchFrame(1)), bytes: encode(spaceId, batchFrame(1), finished(2)).slice(0, -5) },
             log("b", 2, batchFrame(2), end(3))
           ]
         },
         {
           snapshots: [],
           logs: [
-            { ...log("a", 1, batchFrame(1)), bytes: encode(spaceId, batchFrame(1), sealed(2)).slice(0, -5) },
+            { ...log("a", 1, batchFrame(1)), bytes: encode(spaceId, batchFrame(1), finished(2)).slice(0, -5) },
             log("b", 3, batchFrame(3), end(4))
           ]
         },
         // valid: the snapshot was written, but the logs that it replaces have not been removed yet
-        { snapshots: [snapshotOf(1, "s")], logs: [log("a", 1, batchFrame(1), sealed(2)), log("b", 2, end(2))] }
+        { snapshots: [snapshotOf(1, "s")], logs: [log("a", 1, batchFrame(1), finished(2)), log("b", 2, end(2))] }
       ),
       [
         "the next log, from batch 2 on, is missing",

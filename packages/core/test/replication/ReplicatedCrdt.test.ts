@@ -293,8 +293,8 @@ describe("ReplicatedCrdt", () => {
         yield* sim.stop("n3")
         yield* sim.start("n3", { address: "new", id: "n2" })
         yield* sim.advance("20 seconds")
-        const { seal } = yield* visits(sim, "n0", (visits) => visits.state)
-        assert.isDefined(seal)
+        const { notice } = yield* visits(sim, "n0", (visits) => visits.state)
+        assert.isDefined(notice)
         yield* sim.stop("n3")
         yield* partition.heal
         yield* sim.advance("20 seconds")

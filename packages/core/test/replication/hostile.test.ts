@@ -114,8 +114,8 @@ describe("decoding a state", () => {
   const x = Schema.encodeSync(set.schema)(set.add(set.empty, { node: "a", incarnation: 7 }, "x"))
   const letter = (letter: string) => ({ text: [0x02, 0x20, letter.charCodeAt(0)] })
   const digest = [0, 0, 0, 0]
-  // the parts of a state: kind · retired · seal · nodes · name, incarnations · incarnation, runs · gap, length · dots ·
-  // replica, number, total
+  // the parts of a state: kind · retired · notice · nodes · name, incarnations · incarnation, runs · gap, length · dots
+  // · replica, number, total
   const good: ReadonlyArray<Part> = [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 2, 5]
 
   it("accepts a valid state", () => {
@@ -144,7 +144,7 @@ describe("decoding a state", () => {
     ],
     ["an incarnation that is too high", [1, 0, 0, 1, "a", 1, 2 ** 48, 1, 0, 1, 0], /incarnations/],
     ["a sum of incarnations that is too high", [1, 0, 0, 1, "a", 2, 7, 1, 0, 0, max, 1, 0, 0, 0], /incarnations/],
-    ["a seal that is too high", [1, 0, 1, 2 ** 48, ...digest, 0, 0, 0], /incarnations/],
+    ["a notice that is too high", [1, 0, 1, 2 ** 48, ...digest, 0, 0, 0], /incarnations/],
     ["a retired incarnation that is too high", [1, 1, 2 ** 48, 0, ...digest, 0, 0, 0], /incarnations/],
     [
       "writes of a retired incarnation",

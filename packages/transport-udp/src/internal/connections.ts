@@ -171,9 +171,9 @@ export const make = Effect.fnUntraced(function*(options: {
   })
 
   const transportScope = yield* Scope.fork(yield* Effect.scope)
-  const turn = Semaphore.makeUnsafe(1)
+  const mutex = Semaphore.makeUnsafe(1)
   const accept: TcpEndpoint["accept"] = Effect.fnUntraced(function*(handler) {
-    yield* shutdown.orClosed(turn.takeScoped(1))
+    yield* shutdown.orClosed(mutex.takeScoped(1))
     // The handlers are interrupted when the scope of the caller closes, or when the transport closes.
     const scope = yield* Effect.acquireRelease(Scope.fork(transportScope), Scope.close)
     const fibers = yield* Scope.provide(FiberSet.make<void, never>(), scope)

@@ -131,9 +131,9 @@ export const make = Effect.fnUntraced(function*(options: {
     if (!shutdown.begun()) fork(Effect.logError("the UDP socket has closed: this node receives no more datagrams"))
   })
 
-  const turn = Semaphore.makeUnsafe(1)
+  const mutex = Semaphore.makeUnsafe(1)
   const listen: Transport["Service"]["listen"] = Effect.fnUntraced(function*(receive) {
-    yield* shutdown.orClosed(turn.takeScoped(1))
+    yield* shutdown.orClosed(mutex.takeScoped(1))
     receiver = receive
     yield* Effect.addFinalizer(() =>
       Effect.sync(() => {

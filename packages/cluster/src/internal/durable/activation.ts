@@ -11,7 +11,7 @@
  *                                   <-   applied, or refused because a newer claim exists
  * ```
  *
- * The handlers of the entity run one at a time. The time in which a handler has the entity to itself is its **turn**.
+ * The handlers of the entity run one at a time. For this, a handler holds the entity's **mutex**.
  *
  * A change takes effect in memory immediately, so the next handler does not wait for the store. Instead, the result of
  * a call is held back until all earlier changes are stored. This wait is called the **gate**.
@@ -38,13 +38,13 @@ import { exceeds, maxIdSize, sizeOf, typeOf } from "../names.ts"
 import { RecentCalls } from "./calls/recentCalls.ts"
 import type { Definition } from "./definition.ts"
 import type { EntityMonitor } from "./entityMonitor.ts"
+import { Mutex } from "./mutex.ts"
 import type { Change } from "./state/draft.ts"
 import { readPart } from "./state/format.ts"
 import * as Row from "./state/row.ts"
 import * as Steps from "./steps.ts"
 import type { StoreClient } from "./storeClient.ts"
 import { isTimerKey } from "./timers/timerCalls.ts"
-import { Turns } from "./turns.ts"
 
 /** The things that all entities of one type share in a process. */
 export interface Host<S, T, E> {
@@ -66,7 +66,7 @@ export interface Outcome<S> {
 
 /** The search for the receipt of one call. Run `end` when the call no longer needs the result. */
 export interface Lookup {
-  /** The receipt, if there is one. Run this effect in a turn, so that no new receipt can appear meanwhile. */
+  /** The receipt, if there is one. Hold the mutex while you run this effect, so that no new receipt can appear. */
   readonly value: Effect.Effect<string | undefined, PersistenceError>
   readonly end: Effect.Effect<unknown>
 }
@@ -112,7 +112,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const latestNow = () => claimed.now + monotonicNow(clock) - askedAt
 
   const calls = yield* readPart(key, "row", () => new RecentCalls(claimed.calls))
-  const turns = new Turns()
+  const mutex = new Mutex()
   const lost = Deferred.makeUnsafe<never>()
   const listeners = new Set<Queue.Queue<Change<S>>>()
   const groups: Array<Group> = []
@@ -191,7 +191,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     })
   }
 
-  /** Applies an outcome, and starts its write. Call this function in a turn. */
+  /** Applies an outcome, and starts its write. The caller must hold the mutex. */
   const commit = ({ call, change, receipt }: Outcome<S>): void => {
     if (isLost()) return
     current = change?.row ?? current
@@ -228,8 +228,8 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   /**
-   * Starts the search for a receipt. The query is submitted before the call has its turn, so that the queries of all
-   * waiting calls can share one batch. The store's answer can therefore be outdated by the time of the turn. So if the
+   * Starts the search for a receipt. The query is submitted before the call has the mutex, so that the queries of all
+   * waiting calls can share one batch. The store's answer can therefore be outdated when the handler starts. So if the
    * entity commits a receipt with this id meanwhile, that receipt replaces the answer.
    */
   const findReceipt = (id: string): Lookup => {
@@ -263,7 +263,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   return {
     host,
     key,
-    turns,
+    mutex,
     calls,
     commit,
     gate,
@@ -282,7 +282,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
      * entity then needs a new claim before its next write.
      */
     isExpiring: () =>
-      Row.isEmpty(current) && !turns.isTaken && groups.length === 0 && monotonicNow(clock) - usedAt > callRetention
+      Row.isEmpty(current) && !mutex.isTaken && groups.length === 0 && monotonicNow(clock) - usedAt > callRetention
   }
 })
 

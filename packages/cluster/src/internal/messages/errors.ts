@@ -90,7 +90,7 @@ export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired"
   entity,
   /**
    * - `Forgotten`: the repeat is older than `callRetention`, or the entity has not kept the reply.
-   * - `Busy`: the repeat has waited for its turn for longer than `timeout`.
+   * - `Busy`: the repeat has waited for the entity's other handlers for longer than `timeout`.
    * - `Fatal`: two runners have died while they had the call, so the call may have killed them. A long stall counts
    *   as a death, and so does a runner that the caller can no longer reach. An outage of the store does not count.
    */

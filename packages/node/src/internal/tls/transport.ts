@@ -29,14 +29,14 @@ import * as Trust from "./trust.ts"
 /** Holds one value at a time, until the scope of `hold` closes. Further calls of `hold` wait for their turn. */
 class ExclusiveRef<A> {
   current: A | undefined
-  readonly #turn = Semaphore.makeUnsafe(1)
+  readonly #mutex = Semaphore.makeUnsafe(1)
 
   hold(value: A) {
     const set = (current: A | undefined) =>
       Effect.sync(() => {
         this.current = current
       })
-    return Effect.andThen(this.#turn.takeScoped(1), Effect.acquireRelease(set(value), () => set(undefined)))
+    return Effect.andThen(this.#mutex.takeScoped(1), Effect.acquireRelease(set(value), () => set(undefined)))
   }
 }
 

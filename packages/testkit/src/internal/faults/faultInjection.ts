@@ -373,13 +373,13 @@ const makeOperations = <R>(
 ) => {
   const orchestrator = Orchestrator.make(nodes, timing.now, inject)
   /** Ensures that only one operation runs at a time. */
-  const turn = Semaphore.makeUnsafe(1)
+  const mutex = Semaphore.makeUnsafe(1)
   const aborted = Latch.makeUnsafe()
   let count = 0
 
   const run = Effect.fnUntraced(function*(id: number, operation: Operation) {
     yield* Effect.acquireRelease(Effect.sync(() => count++), () => Effect.sync(() => count--))
-    yield* turn.withPermit(Effect.suspend(() => {
+    yield* mutex.withPermit(Effect.suspend(() => {
       trace.record({ _tag: "FaultBegan", id, fault: operation })
       return Effect.ensuring(
         orchestrator.perform(operation),

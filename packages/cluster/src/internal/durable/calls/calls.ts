@@ -1,11 +1,12 @@
 /**
  * Runs the calls of a durable entity. Each call is atomic, and changes the state at most once. It takes these steps:
  *
- * 1. The call waits for its **turn**, during which no other handler can change the entity.
+ * 1. The call waits for the entity's **mutex**, so that no other handler can change the entity.
  * 2. If the entity has stored a reply under the call's id or idempotency key, that reply is the result. For example, a
  *    deposit was committed, its reply got lost, and the client has sent the call again (a **repeat**).
  * 3. Otherwise, the handler runs. Its changes go to a draft, which is committed only if the handler succeeds.
- * 4. The turn ends, and the result waits until the store has all changes so far. This wait is called the **gate**.
+ * 4. The call releases the mutex, and the result waits until the store has all changes so far. This wait is called the
+ *    **gate**.
  */
 import * as Cause from "effect/Cause"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -67,23 +68,23 @@ const isOutage = (exit: Ending): boolean => {
 }
 
 /**
- * Runs `effect` in a turn. The effect returns a second effect, which runs after the turn has ended. So a call can wait
+ * Runs `effect` with the mutex. The effect returns a second effect, which runs without the mutex. So a call can wait
  * for the store while the next handlers run, and one commit can carry many calls.
  */
-const inTurn = <S, T, E>(
-  { host, key: entity, turns }: DurableActivation<S, T, E>,
+const withMutex = <S, T, E>(
+  { host, key: entity, mutex }: DurableActivation<S, T, E>,
   effect: Effect.Effect<Result>,
   isRepeat = false
 ): Result => {
   const duration = host.definition.timeout
   const late = () => isRepeat ? new Errors.CallExpired({ entity, kind: "Busy" }) : new Errors.EntityBusy({ entity })
   const limit = Effect.timeoutOrElse({ duration, orElse: () => fail(late()) })
-  return Effect.flatten(turns.run(effect, limit))
+  return Effect.flatten(mutex.run(effect, limit))
 }
 
 /** Waits until the running handler has ended, and until all changes are stored. */
 const awaitCommitted = <S, T, E>(activation: DurableActivation<S, T, E>) =>
-  inTurn(activation, Effect.sync(activation.gate))
+  withMutex(activation, Effect.sync(activation.gate))
 
 /**
  * Fails a call that may have killed its runners. This function does not load the entity, because the load itself may
@@ -98,7 +99,7 @@ export const refuseFatal = (entity: string, tag: string): Result =>
     fail(new Errors.CallExpired({ entity, kind: "Fatal" }))
   )
 
-/** Runs a handler that uses `Rpc.fork`. Such a handler takes no turn, and so cannot change the state. */
+/** Runs a handler that uses `Rpc.fork`. Such a handler takes no mutex, and so cannot change the state. */
 export const runForked = <S, T, E>(activation: DurableActivation<S, T, E>, handler: Result): Result =>
   Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(awaitCommitted(activation), exit))
 
@@ -113,9 +114,9 @@ export const runStream = <S, T, E>(
     Stream.onEnd(awaitCommitted(activation)),
     Stream.interruptWhen(activation.awaitLoss)
   )
-  // Refuse a stream that a call handler opens to its own entity, because it would wait forever for the turn. The stream
-  // recognizes this case by `CurrentOrigin`, which names the running handler, and which the stream inherits from a
-  // caller in this process.
+  // Refuse a stream that a call handler opens to its own entity, because it would wait forever for the mutex. The
+  // stream recognizes this case by `CurrentOrigin`, which names the running handler, and which the stream inherits from
+  // a caller in this process.
   return Stream.onStart(
     gated,
     CurrentOrigin.use(({ run }) => run?.occupies === activation.key ? selfCall(activation.key) : Effect.void)
@@ -201,11 +202,11 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
 
   const run = (call: Call, key?: string, lookup?: Lookup): Result => {
     const id = CallIds.readId(call.headers)
-    const turn = Effect.map(
+    const exclusivePart = Effect.map(
       Effect.exit(runOnce(call, id, key, lookup)),
       (exit): Result => isOutage(exit) ? exit : Effect.andThen(activation.gate(), exit)
     )
-    return inTurn(activation, turn, id?.age !== undefined)
+    return withMutex(activation, exclusivePart, id?.age !== undefined)
   }
 
   return (call: Call): Result =>

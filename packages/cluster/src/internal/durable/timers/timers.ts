@@ -1,12 +1,12 @@
 /**
  * Runs the due timers of one durable entity.
  *
- * A handler needs the entity's **turn** (exclusive access) to use the state. A timer holds the turn only while it uses
- * the state without waiting, so that a slow timer does not block the entity. For example:
+ * A handler needs the entity's **mutex** (exclusive access) to use the state. A timer holds the mutex only while it
+ * uses the state without waiting, so that a slow timer does not block the entity. For example:
  *
- * 1. The timer reads the state. For this, it takes the turn.
- * 2. It waits for a mail service, and so gives up the turn. Calls can change the state meanwhile.
- * 3. It takes the turn again, updates the state, and ends. Its changes are now committed together. Until then, a
+ * 1. The timer reads the state. For this, it takes the mutex.
+ * 2. It waits for a mail service, and so gives up the mutex. Calls can change the state meanwhile.
+ * 3. It takes the mutex again, updates the state, and ends. Its changes are now committed together. Until then, a
  *    `Journal` has kept them.
  *
  * If the commit would undo a change from step 2, the attempt fails with `StaleRead` instead, and the timer runs again.
@@ -24,10 +24,10 @@ import { TooLarge } from "../../messages/errors.ts"
 import { CurrentOrigin, type Run } from "../../messages/origin.ts"
 import { typeOf } from "../../names.ts"
 import { type DurableActivation, repeat } from "../activation.ts"
+import type { Ticket } from "../mutex.ts"
 import * as Row from "../state/row.ts"
 import type { Editors } from "../state/state.ts"
 import type { OnTimer } from "../steps.ts"
-import type { Ticket } from "../turns.ts"
 import { pauseAfter } from "./failingTimers.ts"
 import { Journal } from "./journal.ts"
 import { TimerCalls } from "./timerCalls.ts"
@@ -58,7 +58,7 @@ const makeAttempt = <S, T, E>(
   onTimer: OnTimer<T>,
   isSet: (timer: Row.StoredTimer) => boolean
 ) => {
-  const { host: { definition, store }, key, turns } = activation
+  const { host: { definition, store }, key, mutex } = activation
   const gate = Effect.suspend(activation.gate)
 
   return Effect.fnUntraced(function*(timer: Row.StoredTimer, calls: TimerCalls) {
@@ -68,21 +68,21 @@ const makeAttempt = <S, T, E>(
     let held: Ticket | undefined
 
     /**
-     * Runs `use` with exclusive access to the entity. If the timer does not have the turn yet, it takes the turn, runs
-     * the effect `before`, and then runs `use`.
+     * Runs `use` with exclusive access to the entity. If the timer does not have the mutex yet, it takes the mutex,
+     * runs the effect `before`, and then runs `use`.
      */
-    const inTurn = <A, X>(before: Effect.Effect<void>, use: () => Effect.Effect<A, X>) =>
+    const withMutex = <A, X>(before: Effect.Effect<void>, use: () => Effect.Effect<A, X>) =>
       Effect.suspend(() =>
         held !== undefined ? use() : Effect.acquireUseRelease(
-          Effect.sync(() => turns.join()),
+          Effect.sync(() => mutex.join()),
           (ticket) =>
-            Effect.flatMap(Effect.andThen(ticket.awaitTurn, before), () => {
+            Effect.flatMap(Effect.andThen(ticket.acquire, before), () => {
               if (!isSet(timer)) return Effect.interrupt
               held = ticket
               return use()
             }),
-          // Give up the turn in a new fiber. That fiber starts only when the timer's fiber waits, so the timer keeps
-          // the turn until then.
+          // Give up the mutex in a new fiber. That fiber starts only when the timer's fiber waits, so the timer keeps
+          // the mutex until then.
           (ticket) =>
             Effect.forkDetach(Effect.suspend(() => {
               if (held === ticket) held = undefined
@@ -95,7 +95,7 @@ const makeAttempt = <S, T, E>(
     // systems, which must not learn of a change that may still be lost.
     const awaitStored = Effect.catch(gate, () => Effect.interrupt)
     const withRow = <A>(use: (row: Row.Row<S>) => A) =>
-      inTurn(awaitStored, () => Effect.sync(() => use(activation.current())))
+      withMutex(awaitStored, () => Effect.sync(() => use(activation.current())))
 
     const { value: payload } = yield* definition.timer.read(key, timer.payload)
     const run: Run = { occupies: undefined }
@@ -108,7 +108,7 @@ const makeAttempt = <S, T, E>(
       Effect.provideService(CurrentOrigin, { run, timer: calls }),
       Effect.ensuring(Effect.sync(() => editors.delete(run)))
     )
-    yield* inTurn(Effect.void, () => {
+    yield* withMutex(Effect.void, () => {
       const draft = journal.draftOn(activation.current())
       if (journal.isStale(definition.state.toJson)) return Effect.die(new StaleRead())
       const change = draft.finish(definition, key, store.newId)
@@ -125,7 +125,7 @@ export const make = <S, T, E>(
   onTimer: OnTimer<T>,
   shard: { readonly id: string; readonly isHeld: () => boolean }
 ) => {
-  const { host: { clock, definition, monitor }, key, turns } = activation
+  const { host: { clock, definition, monitor }, key, mutex } = activation
   const running = new Set<Row.StoredTimer>()
   /**
    * The marked copies of running timers. Storing a mark replaces a timer in the row with a copy that has `isStarted`.
@@ -152,7 +152,7 @@ export const make = <S, T, E>(
 
   /** Replaces a timer in the row, and commits that change. Returns whether the timer was still set. */
   const replace = (timer: Row.StoredTimer, next: Row.StoredTimer) =>
-    turns.run(Effect.sync(() => {
+    mutex.run(Effect.sync(() => {
       if (!isSet(timer)) return false
       const current = activation.current()
       const row = Row.make({ ...current, timers: current.timers.map((other) => other === timer ? next : other) })

@@ -200,7 +200,7 @@ describe("a call", () => {
   )
 })
 
-describe("a handler without a turn", () => {
+describe("a handler without the mutex", () => {
   const Tap = Entity.make("Tap", [
     Rpc.make("Put"),
     Rpc.make("Hang"),

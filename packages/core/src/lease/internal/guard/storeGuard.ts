@@ -205,14 +205,14 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
     if (!passed.isOpen()) yield* Effect.timeoutOption(passed.await, duration / 3)
     return passed.isOpen() ? yield* client.acquire(names) : []
   })
-  const acquireInTurn: StoreClient["acquireInTurn"] = Effect.fnUntraced(function*(name) {
+  const acquireOrQueue: StoreClient["acquireOrQueue"] = Effect.fnUntraced(function*(name) {
     // A node that is not active gives up its place in the queue for the lease, and waits until it is active.
     if (!passed.isOpen()) yield* Effect.andThen(client.release([name]), passed.await)
-    return yield* client.acquireInTurn(name)
+    return yield* client.acquireOrQueue(name)
   })
   // A node that has yielded stops extending its leases, so they expire. It does not release them, because the effects
   // that use them need time to stop.
   const refresh: StoreClient["refresh"] = (names) =>
     Effect.suspend(() => passed.isOpen() ? client.refresh(names) : Effect.succeed([]))
-  return { ...client, acquire, acquireInTurn, refresh }
+  return { ...client, acquire, acquireOrQueue, refresh }
 })

@@ -149,7 +149,7 @@ export const make = Effect.fnUntraced(function*(
   const hasTriedSession = Latch.makeUnsafe()
   const polling = new QueuePolling()
   /** Has a latch for each lease for which a fiber waits, so that a round does not have to wake all standbys. */
-  const turns = new Map<string, Latch.Latch>()
+  const queueLatches = new Map<string, Latch.Latch>()
   /** The jobs whose `onAccepted` has not been called yet. */
   const newJobs = new Map<ScheduledJob, () => void>()
   /** The result of the round that starts next: the table, or `undefined` if the store has failed. */
@@ -178,9 +178,9 @@ export const make = Effect.fnUntraced(function*(
 
   /** Wakes the fibers that wait for the result of a round. `updated` is `undefined` if the round has failed. */
   const notify = Effect.fnUntraced(function*(updated: LeaseTable | undefined) {
-    for (const [name, turn] of Array.from(turns)) {
+    for (const [name, latch] of Array.from(queueLatches)) {
       const isStandby = leases.isScheduled(name) && leases.isWaiting(name)
-      if (!isStandby) yield* turn.release
+      if (!isStandby) yield* latch.release
     }
     if (newJobs.size === 0) return
     const recorded = new Map(updated?.runs)
@@ -272,24 +272,24 @@ export const make = Effect.fnUntraced(function*(
      * Asks for a lease, and keeps asking until the lease is granted or refused, or until `release` is called.
      * Returns the last known holder.
      */
-    acquireInTurn: Effect.fnUntraced(function*(name: string) {
+    acquireOrQueue: Effect.fnUntraced(function*(name: string) {
       if (leases.wait(name)) yield* round(duration)
       return latest?.table.holders.find(({ names }) => names.includes(name))?.node
     }),
     /**
      * Waits for the end of the next round, if the request for the lease is still open. The standby of a job waits until
-     * its request has ended. Call `acquireInTurn` again then. Only one fiber may wait for each name.
+     * its request has ended. Call `acquireOrQueue` again then. Only one fiber may wait for each name.
      */
-    awaitTurn: (name: string) =>
+    waitInQueue: (name: string) =>
       Effect.suspend(() => {
         if (!leases.isWaiting(name)) return Effect.void
-        const turn = Latch.makeUnsafe()
-        turns.set(name, turn)
-        return Effect.ensuring(turn.await, Effect.sync(() => turns.delete(name)))
+        const latch = Latch.makeUnsafe()
+        queueLatches.set(name, latch)
+        return Effect.ensuring(latch.await, Effect.sync(() => queueLatches.delete(name)))
       }),
-    /** Returns whether the table had no room for the request of `acquireInTurn`. */
+    /** Returns whether the table had no room for the request of `acquireOrQueue`. */
     isRefused: (name: string) => leases.isRefused(name),
-    /** Cancels all requests of `acquireInTurn`, so that their fibers ask again. */
+    /** Cancels all requests of `acquireOrQueue`, so that their fibers ask again. */
     cancelWaits: Effect.sync(() => leases.cancelWaits()),
     refresh: (names: ReadonlyArray<string>) => Effect.sync(() => leases.refresh(names)),
     release: (names: ReadonlyArray<string>) =>

@@ -203,7 +203,7 @@ export class CrdtState extends CollectionState {
   // ---------------------------------------------------------------------------
 
   /**
-   * Takes the next step of the retirement of ended processes (`retirement.ts`). The first step writes a *seal*, which
+   * Takes the next step of the retirement of ended processes (`retirement.ts`). The first step writes a *notice*, which
    * tells old replicas to stop writing, and the last step removes their metadata. These writes ignore the size limit,
    * because a full CRDT must be able to shrink.
    */
@@ -214,8 +214,8 @@ export class CrdtState extends CollectionState {
     if (!this.#states.hasCounters) entries.refresh()
     for (const { id, key, size, state } of entries.all()) {
       const step = this.#retirement.next(state as State<unknown>, limits.maxValueSize - size)
-      if (step?._tag === "Seal") {
-        const delta = this.#states.seal(step.seal)
+      if (step?._tag === "Announce") {
+        const delta = this.#states.notice(step.notice)
         this.#writeDelta(key, delta, this.#states.encode(delta)!)
         onWrite()
       } else if (step?._tag === "Retire") {

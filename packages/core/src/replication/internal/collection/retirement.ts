@@ -9,15 +9,15 @@
  * If the retiring node lacks a write of these incarnations, that write is lost. So the nodes first make sure that they
  * all have these writes, in three steps. Any node can take each step, and several nodes can take it at once.
  *
- * 1. **Seal.** If the state has many former writers, a node adds a *seal* to the state. The seal announces that all
- *    incarnations below a bound must stop writing. A running process that sees the seal continues as a new replica
- *    above the bound.
- * 2. **Wait.** The seal contains a digest (a hash) of the writes below the bound, and an *age*, which says how long the
- *    wait has lasted. Only nodes that have exactly these writes raise the age. If another write below the bound
+ * 1. **Announce.** If the state has many former writers, a node adds a *notice* to the state. The notice announces that
+ *    all incarnations below a bound must stop writing. A running process that sees the notice continues as a new
+ *    replica above the bound.
+ * 2. **Wait.** The notice contains a digest (a hash) of the writes below the bound, and an *age*, which says how long
+ *    the wait has lasted. Only nodes that have exactly these writes raise the age. If another write below the bound
  *    appears, the wait starts again. The age is part of the state, so it survives the end of any process. The age is
  *    measured with monotonic clocks, so neither a wrong clock nor a stopped cluster shortens the wait.
- * 3. **Retire.** The wait lasts for more than two retention periods. In the first, the seal reaches each writer. In the
- *    second, the last sealed write reaches each node. All nodes then calculate the same retirement.
+ * 3. **Retire.** The wait lasts for more than two retention periods. In the first, the notice reaches each writer. In
+ *    the second, the last write below the bound reaches each node. All nodes then calculate the same retirement.
  *
  * A node that is cut off for the whole wait loses the writes that it has not shared. Because of this risk, only
  * counters retire their former writers early. Other CRDTs begin a retirement only when they are about to run out of
@@ -31,12 +31,12 @@ import {
   type Replica,
   retiredBelow
 } from "../../../crdt/causalContext.ts"
-import { compareSeals, type Seal } from "../../../crdt/seal.ts"
+import { compareNotices, type RetirementNotice } from "../../../crdt/retirementNotice.ts"
 import type { State } from "../../../crdt/state.ts"
 import type { ReplicaContext } from "../context.ts"
 
-/** Number of former writers at which a node seals them. */
-const sealThreshold = 16
+/** Number of former writers at which a node announces their retirement. */
+const noticeThreshold = 16
 
 /** A CRDT without counters is short of space if it has fewer free bytes than this for each former writer. */
 const reservePerWriter = 32
@@ -44,31 +44,34 @@ const reservePerWriter = 32
 /** Number of anti-entropy intervals that nodes get to exchange their writes after a partition. */
 const repairIntervals = 30
 
-/** Time in milliseconds after which a new process first raises the age of a seal. */
+/** Time in milliseconds after which a new process first raises the age of a notice. */
 const firstStep = 5000
 
 /** A process that has run for a long time raises the age at most this many times in a retention period. */
 const stepsPerRetention = 8
 
-/** How long a node waits for missing sealed writes before it replaces the seal, in milliseconds. */
+/** How long a node waits for missing writes below the bound before it replaces the notice, in milliseconds. */
 const maxMismatchTime = 60_000
 
 /**
- * A process whose incarnation is sealed needs a new one, and normally uses the current time. If that time is still
- * below the bound of the seal, the process uses the bound plus a random number below this constant.
+ * A process whose incarnation will be retired needs a new one, and normally uses the current time. If that time is
+ * still below the bound of the notice, the process uses the bound plus a random number below this constant.
  */
 const incarnationSpread = 2 ** 24
 
 export type RetirementStep =
-  | { readonly _tag: "Seal"; readonly seal: Seal }
+  | { readonly _tag: "Announce"; readonly notice: RetirementNotice }
   | { readonly _tag: "Retire"; readonly below: number }
 
-/** This node's view of a seal. Times are on the monotonic clock. */
+/** This node's view of a notice. Times are on the monotonic clock. */
 interface Watched {
-  readonly seal: Seal
-  /** The seal has existed at least since this time. */
+  readonly notice: RetirementNotice
+  /** The notice has existed at least since this time. */
   readonly since: number
-  /** The last time at which this node had exactly the sealed writes. Initially the time at which it saw the seal. */
+  /**
+   * The last time at which this node had exactly the writes of the digest. Initially the time at which it saw the
+   * notice.
+   */
   matchedAt: number
   /** The time at which this node raises the age, unless another node does so first. */
   readonly dueAt: number
@@ -86,9 +89,9 @@ export class Retirement {
     this.#openedAt = context.now
   }
 
-  /** Returns the incarnation for this node's next write. The result is `current` unless that is sealed or retired. */
+  /** Returns the incarnation for this node's next write. The result is `current` unless that is or will be retired. */
   incarnationFor(state: State<unknown>, current: number): number {
-    const lowest = Math.max(retiredBelow(state.context), state.seal?.below ?? 0)
+    const lowest = Math.max(retiredBelow(state.context), state.notice?.below ?? 0)
     if (current >= lowest) return current
     const { clock, random } = this.#context
     if (clock.now >= lowest) return Math.floor(clock.now)
@@ -121,10 +124,12 @@ export class Retirement {
       this.#watched = undefined
       return undefined
     }
-    if (state.seal !== undefined && state.seal.below > retiredBelow(state.context)) return this.#wait(state, state.seal)
+    if (state.notice !== undefined && state.notice.below > retiredBelow(state.context)) {
+      return this.#wait(state, state.notice)
+    }
     const former = this.#formerWriters(state)
-    const isDue = former.length >= sealThreshold && (this.#hasCounters || room < former.length * reservePerWriter)
-    return isDue ? newSeal(state, former.reduce((a, b) => Math.max(a, b)) + 1) : undefined
+    const isDue = former.length >= noticeThreshold && (this.#hasCounters || room < former.length * reservePerWriter)
+    return isDue ? newNotice(state, former.reduce((a, b) => Math.max(a, b)) + 1) : undefined
   }
 
   /** Whether all other members are dead. They are probably still writing, so this node must not retire them. */
@@ -151,30 +156,30 @@ export class Retirement {
     })
   }
 
-  #wait(state: State<unknown>, seal: Seal): RetirementStep | undefined {
+  #wait(state: State<unknown>, notice: RetirementNotice): RetirementStep | undefined {
     const { now, settings: { antiEntropy, retention } } = this.#context
-    const watched = this.#watch(seal)
-    if (digestBelow(state.context, seal.below) !== seal.digest) {
+    const watched = this.#watch(notice)
+    if (digestBelow(state.context, notice.below) !== notice.digest) {
       const isLasting = now - watched.matchedAt >= Math.min(maxMismatchTime, retention / 2)
-      return isLasting ? newSeal(state, seal.below) : undefined
+      return isLasting ? newNotice(state, notice.below) : undefined
     }
     watched.matchedAt = now
     const age = Math.floor(now - watched.since)
-    if (age >= 2 * retention + repairIntervals * antiEntropy.interval) return { _tag: "Retire", below: seal.below }
-    return now >= watched.dueAt ? { _tag: "Seal", seal: { ...seal, age } } : undefined
+    if (age >= 2 * retention + repairIntervals * antiEntropy.interval) return { _tag: "Retire", below: notice.below }
+    return now >= watched.dueAt ? { _tag: "Announce", notice: { ...notice, age } } : undefined
   }
 
-  #watch(seal: Seal): Watched {
+  #watch(notice: RetirementNotice): Watched {
     const { now, random, settings: { retention } } = this.#context
-    const former = this.#watched && compareSeals(this.#watched.seal, seal) === 0 ? this.#watched : undefined
-    if (former?.seal.age === seal.age) return former
+    const former = this.#watched && compareNotices(this.#watched.notice, notice) === 0 ? this.#watched : undefined
+    if (former?.notice.age === notice.age) return former
     // Raising the age records in the shared state how long this node has waited. A new process does so after a few
     // seconds, because it may end soon, and its waiting time would then be lost. The longer the process has run, the
     // longer the delay.
     const step = Math.min(Math.max(firstStep, now - this.#openedAt), retention / stepsPerRetention)
     this.#watched = {
-      seal,
-      since: Math.min(former?.since ?? now, now - seal.age),
+      notice,
+      since: Math.min(former?.since ?? now, now - notice.age),
       matchedAt: former?.matchedAt ?? now,
       dueAt: now + step * (1 + random.nextDoubleUnsafe())
     }
@@ -182,7 +187,7 @@ export class Retirement {
   }
 }
 
-const newSeal = ({ context, seal }: State<unknown>, below: number): RetirementStep => {
-  const round = Math.min((seal?.round ?? 0) + 1, Number.MAX_SAFE_INTEGER)
-  return { _tag: "Seal", seal: { round, below, digest: digestBelow(context, below), age: 0 } }
+const newNotice = ({ context, notice }: State<unknown>, below: number): RetirementStep => {
+  const round = Math.min((notice?.round ?? 0) + 1, Number.MAX_SAFE_INTEGER)
+  return { _tag: "Announce", notice: { round, below, digest: digestBelow(context, below), age: 0 } }
 }

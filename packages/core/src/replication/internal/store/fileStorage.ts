@@ -3,7 +3,7 @@
  * snapshots. Both consist of *frames*, which are records with a header and a checksum (`frames.ts`).
  *
  * Each log ends with an *end marker*, a frame which proves that the file was not truncated. The next commit overwrites
- * the marker, and writes a new one after itself. A finished log is *sealed*: its end marker says that another log
+ * the marker, and writes a new one after itself. The end marker of a *finished* log says that another log
  * follows.
  */
 import * as ByteSize from "effect/ByteSize"
@@ -193,8 +193,8 @@ export const make = Effect.fnUntraced(function*(
       if (isFlushed) yield* flushDirectory
       log = begun
       if (before === undefined) return
-      // seal the old log only after the new one exists, because a sealed log without a successor counts as damage
-      yield* write(before, encode(id, { kind: Kind.sealed, number }))
+      // finish the old log only after the new one exists, because a finished log without a successor counts as damage
+      yield* write(before, encode(id, { kind: Kind.finished, number }))
       yield* finish(before.name)
       yield* Scope.close(before.scope, Exit.void)
     }),

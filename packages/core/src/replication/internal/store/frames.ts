@@ -51,7 +51,7 @@ export const Kind = {
   /** The end marker of the current log. The commit with this `number` will overwrite it. */
   end: 4,
   /** The end marker of a finished log. The next log begins with the commit that has this `number`. */
-  sealed: 5
+  finished: 5
 } as const
 
 export interface Frame {

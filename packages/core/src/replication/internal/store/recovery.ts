@@ -186,7 +186,7 @@ export function* recover(collection: number, found: Found, usesEndMarker: boolea
       next = Math.max(next, number + 1)
     } else if (usesEndMarker && marker === undefined) {
       lose(name, `it was cut off after ${bytes.length} bytes: its end marker is missing`, isLast)
-    } else if (isLast && marker?.kind === Kind.sealed) {
+    } else if (isLast && marker?.kind === Kind.finished) {
       lose(name, `the next log, from batch ${next} on, is missing`)
     }
     const isCurrent = versionOf(bytes) === storeVersion.written

@@ -8,7 +8,7 @@ import { crash, replace, type Replacement, separate } from "../deploys.ts"
 
 const Counts = ORMap({ key: Schema.String, value: GCounter })
 const retention = 30_000
-/** The time from a seal to the retirement. */
+/** The time from a notice to the retirement. */
 const wait = 2 * retention + 30_000
 const year = 365 * 86_400_000
 const key = new Uint8Array(0)
@@ -24,14 +24,14 @@ const writersAt = (node: Node) => [...stateOf(node).context.nodes.values()].redu
 const hasRetired = (node: Node) => retiredBelow(stateOf(node).context) > 0
 const hasWarned = ({ nodes }: Cluster) => nodes.some((node) => node.happened("LateWrites").length > 0)
 
-/** Replaces the first node until the former writers are sealed. Its processes add 17 in total. */
-const seal = (cluster: Cluster): void => {
+/** Replaces the first node until a retirement is announced. Its processes add 17 in total. */
+const announceRetirement = (cluster: Cluster): void => {
   for (let i = 0; i < 17; i++) {
     cluster.advance(500)
     add(replace(cluster, 0))
   }
   cluster.advance(2000)
-  assert.isDefined(stateOf(cluster.nodes[0]!).seal)
+  assert.isDefined(stateOf(cluster.nodes[0]!).notice)
 }
 
 describe("a counter with former writers", () => {
@@ -58,7 +58,7 @@ describe("a counter with former writers", () => {
   it("is exact if both sides of a partition retire the same writers", () => {
     const cluster = open(4)
     add(cluster.nodes[3]!, 100)
-    seal(cluster)
+    announceRetirement(cluster)
     cluster.advance(wait - retention / 2)
     separate(cluster, [2, 3])
     assert.isFalse(cluster.nodes.some(hasRetired))
@@ -78,7 +78,7 @@ describe("a counter with former writers", () => {
     add(cluster.nodes[1]!, 1000)
     cluster.advance(100)
     crash(cluster, 4)
-    seal(cluster)
+    announceRetirement(cluster)
     cluster.advance(retention - 11_000)
     separate(cluster, [0, 1])
     replace(cluster, 4, { keepsStore: true })
@@ -95,7 +95,7 @@ describe("a counter with former writers", () => {
     cluster.advance(1000)
     separate(cluster, [2])
     add(cluster.nodes[2]!, 1000)
-    seal(cluster)
+    announceRetirement(cluster)
     cluster.advance(2 * wait)
     separate(cluster, [])
     cluster.advance(5000)
@@ -108,11 +108,11 @@ describe("a counter with former writers", () => {
   it("counts nothing twice, and keeps a key removed, when an old store returns", () => {
     const cluster = open(3, { isDurable: true })
     add(cluster.nodes[2]!, 1, "removed")
-    seal(cluster)
+    announceRetirement(cluster)
     crash(cluster, 2)
     cluster.nodes[1]!.update(key, () => Counts.remove(stateOf(cluster.nodes[1]!), "removed"))
     cluster.advance(2 * wait)
-    seal(cluster)
+    announceRetirement(cluster)
     cluster.advance(2 * wait)
     add(replace(cluster, 2, { keepsStore: true }))
     cluster.advance(5000)
@@ -122,7 +122,7 @@ describe("a counter with former writers", () => {
   for (const [direction, skew] of [["ahead", year], ["behind", -year]] as const) {
     it(`waits for the full time if all nodes restart with clocks that are a year ${direction}`, () => {
       const cluster = open(2, { isDurable: true })
-      seal(cluster)
+      announceRetirement(cluster)
       cluster.skews = [skew, skew]
       for (const index of [0, 1]) crash(cluster, index)
       for (const index of [0, 1]) add(replace(cluster, index, { keepsStore: true }))
@@ -135,7 +135,7 @@ describe("a counter with former writers", () => {
 
   it("counts the first increments of a new node whose clock shows a retired time", () => {
     const cluster = open(3)
-    seal(cluster)
+    announceRetirement(cluster)
     cluster.advance(2 * wait)
     separate(cluster, [2])
     cluster.skews = [0, 0, -2 * wait - 5000]
@@ -149,10 +149,10 @@ describe("a counter with former writers", () => {
     assert.deepStrictEqual(values(cluster), [218, 218, 218])
   })
 
-  it("is not retired by a node that has the seal but lacks sealed writes", () => {
+  it("is not retired by a node that has the notice but lacks writes that it covers", () => {
     const cluster = open(2)
-    seal(cluster)
-    const due = { ...Counts.empty, seal: { ...stateOf(cluster.nodes[0]!).seal!, age: year } }
+    announceRetirement(cluster)
+    const due = { ...Counts.empty, notice: { ...stateOf(cluster.nodes[0]!).notice!, age: year } }
     const [fresh] = open(1).nodes
     add(fresh!)
     fresh!.update(key, () => due)
@@ -162,7 +162,7 @@ describe("a counter with former writers", () => {
 
   it("is not retired by a node that is cut off from all others", () => {
     const cluster = open(3)
-    seal(cluster)
+    announceRetirement(cluster)
     separate(cluster, [2])
     cluster.advance(2 * wait)
     assert.deepStrictEqual(cluster.nodes.map(hasRetired), [true, true, false])

@@ -1,19 +1,19 @@
 /**
  * Lets the handlers of an entity run one at a time, strictly in the order of their arrival. A handler joins the queue
- * and gets a **ticket**. Its **turn** begins when all earlier tickets have left the queue.
+ * and gets a **ticket**. The handler holds the **mutex** when all earlier tickets have left the queue.
  *
- * Unlike a permit of a `Semaphore`, a ticket can be given up from any fiber, and before or after its turn has come.
+ * Unlike a permit of a `Semaphore`, a ticket can be given up from any fiber, and whether it holds the mutex or waits.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 
 export interface Ticket {
   readonly isFirst: boolean
-  readonly awaitTurn: Effect.Effect<void>
+  readonly acquire: Effect.Effect<void>
   readonly leave: Effect.Effect<unknown>
 }
 
-export class Turns {
+export class Mutex {
   readonly #queue = new Set<Latch.Latch>()
   #isPassing = false
 
@@ -29,12 +29,12 @@ export class Turns {
       this.#queue.delete(latch)
       return this.#isPassing ? Effect.void : this.#pass()
     })
-    return { isFirst, awaitTurn: latch.await, leave }
+    return { isFirst, acquire: latch.await, leave }
   }
 
   /**
-   * Passes the turn on. The handlers that are already waiting run in this tick, so that they share a commit even if the
-   * store is synchronous. Handlers that arrive meanwhile wait for the next tick.
+   * Passes the mutex on. The handlers that are already waiting run in this tick, so that they share a commit even if
+   * the store is synchronous. Handlers that arrive meanwhile wait for the next tick.
    */
   #pass(): Effect.Effect<unknown> {
     const first = () => this.#queue.values().next().value
@@ -45,15 +45,14 @@ export class Turns {
     return first()?.open ?? Effect.void
   }
 
-  /** Runs an effect in a turn. `limit` wraps the wait for the turn, for example to add a timeout. */
+  /** Runs an effect with the mutex. `limit` wraps the wait for the mutex, for example to add a timeout. */
   run<A, E, R, E2 = never>(
     effect: Effect.Effect<A, E, R>,
     limit: (wait: Effect.Effect<void>) => Effect.Effect<void, E2> = (wait) => wait
   ): Effect.Effect<A, E | E2, R> {
     return Effect.acquireUseRelease(
       Effect.sync(() => this.join()),
-      ({ awaitTurn, isFirst }): Effect.Effect<A, E | E2, R> =>
-        isFirst ? effect : Effect.andThen(limit(awaitTurn), effect),
+      ({ acquire, isFirst }): Effect.Effect<A, E | E2, R> => isFirst ? effect : Effect.andThen(limit(acquire), effect),
       ({ leave }) => Effect.asVoid(leave)
     )
   }

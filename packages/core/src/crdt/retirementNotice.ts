@@ -1,0 +1,46 @@
+/**
+ * A retirement notice is a marker in a CRDT state. It tells old replicas to stop writing, because they will be retired:
+ * the state will stop tracking their writes one by one, to save space.
+ * `../replication/internal/collection/retirement.ts` describes the protocol.
+ */
+import type { Reader, Writer } from "../internal/bytes.ts"
+
+export interface RetirementNotice {
+  /** A notice replaces all notices of earlier rounds. */
+  readonly round: number
+  /** Replicas with a lower incarnation must stop writing. */
+  readonly below: number
+  /**
+   * A hash of all writes of these replicas. A node uses the hash to check whether it has exactly the same writes as the
+   * node that made the notice.
+   */
+  readonly digest: number
+  /** How long running nodes have known this notice, in milliseconds. */
+  readonly age: number
+}
+
+/** Orders notices, and ignores their ages. */
+export const compareNotices = (a: RetirementNotice, b: RetirementNotice): number =>
+  a.round - b.round || a.below - b.below || a.digest - b.digest
+
+/** Returns the later notice, or `a` itself if both are equal. */
+export const joinNotices = (
+  a: RetirementNotice | undefined,
+  b: RetirementNotice | undefined
+): RetirementNotice | undefined => {
+  if (a === undefined || b === undefined) return a ?? b
+  return (compareNotices(a, b) || a.age - b.age) < 0 ? b : a
+}
+
+export const isSameNotice = (a: RetirementNotice | undefined, b: RetirementNotice | undefined): boolean =>
+  joinNotices(a, b) === a && joinNotices(b, a) === b
+
+export const writeNotice = (writer: Writer, notice: RetirementNotice | undefined): void => {
+  if (notice === undefined) writer.number(0)
+  else writer.number(notice.round).number(notice.below).uint32(notice.digest).number(notice.age)
+}
+
+export const readNotice = (reader: Reader): RetirementNotice | undefined => {
+  const round = reader.number()
+  return round === 0 ? undefined : { round, below: reader.number(), digest: reader.uint32(), age: reader.number() }
+}
