@@ -56,7 +56,6 @@ export const modules: ReadonlyArray<PublicModule> = [
   "cluster",
   "services",
   "dashboard",
-  "cli",
   "testkit"
 ].flatMap(readPackage).concat(promises)
 
@@ -81,7 +80,7 @@ export const forApplications: ReadonlyArray<ModuleGroup> = [
   { title: "Without Effect", modules: promises }
 ]
 
-/** Returns the package of a module, and in `core` also its folder: `cli`, `core`, `core/broadcast`. */
+/** Returns the package of a module, and in `core` also its folder: `node`, `core`, `core/broadcast`. */
 const folderOf = ({ file }: PublicModule): string => path.posix.dirname(file).replace(/^packages\/|\/src/g, "")
 
 const others = modules.filter((module) => !forApplications.some((group) => group.modules.includes(module)))

@@ -62,12 +62,13 @@
 import type { Address } from "@effect-gossip/core/Address"
 import { InvalidOption } from "@effect-gossip/core/Gossip"
 import type { LiveMembers, Peer, RandomSource, Sender, Timer } from "@effect-gossip/core/node/Protocol"
-import * as Latency from "@effect-gossip/testkit/Latency"
+import type * as Latency from "@effect-gossip/testkit/Latency"
 import type * as Random from "effect/Random"
 import * as Result from "effect/Result"
 import { decode, type Message } from "../../../packages/core/src/allMessages.ts"
 import { assemble, clusterHash, headerSize } from "../../../packages/core/src/node/internal/frame.ts"
 import type { KernelContext, KernelMachine } from "../../../packages/core/src/node/kernel.ts"
+import * as Latencies from "../../../packages/testkit/src/internal/network/latencies.ts"
 import * as SplitRandom from "../../../packages/testkit/src/internal/splitRandom.ts"
 import { Agenda } from "./agenda.ts"
 
@@ -192,7 +193,7 @@ const check = ({ latency, loss = 0, nodes }: {
   if (!(loss >= 0 && loss <= 1)) {
     return new InvalidOption({ option: "loss", problem: `${loss} is not a number between 0 and 1` })
   }
-  const sampler = Latency.sampler(latency ?? wave)
+  const sampler = Latencies.sampler(latency ?? wave)
   return Result.isFailure(sampler) ? new InvalidOption({ option: "latency", problem: sampler.failure }) : undefined
 }
 
@@ -382,7 +383,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
   readonly deferred: Array<() => void> = []
   readonly #agenda = new Agenda<() => void>()
   readonly #network: Random.Random
-  readonly #latency: Latency.Sampler
+  readonly #latency: Latencies.Sampler
   readonly #loss: number
   readonly #indices = new Map<Address, number>()
   readonly #senders: ReadonlyArray<Sender>
@@ -395,7 +396,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     if (problem !== undefined) throw problem
     const { nodes, seed } = options
     this.#network = SplitRandom.make(`${seed}/network`)
-    this.#latency = options.latency === undefined ? () => wave : Result.getOrThrow(Latency.sampler(options.latency))
+    this.#latency = options.latency === undefined ? () => wave : Result.getOrThrow(Latencies.sampler(options.latency))
     this.#loss = options.loss ?? 0
     const digits = String(nodes - 1).length
     const all = Array.from({ length: nodes }, (_, index): Peer => ({

@@ -1,7 +1,7 @@
-import { Cli } from "@effect-gossip/cli"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { ConfigProvider, Console, Effect } from "effect"
 import { TerminalCapabilities } from "effect/cli"
+import * as Cli from "../src/internal/cli.ts"
 
 /** Runs the command in this process, without colours. */
 export const run = Effect.fnUntraced(function*(...args: ReadonlyArray<string>) {

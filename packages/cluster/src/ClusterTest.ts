@@ -19,6 +19,7 @@
  *
  * ```ts import.meta.vitest
  * import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
+ * import { Simulation } from "@effect-gossip/testkit"
  * import { Effect, Schema } from "effect"
  * import { Entity } from "effect/cluster"
  * import { Rpc } from "effect/rpc"
@@ -28,7 +29,7 @@
  *
  * const greet = Effect.flatMap(Greeter.client, (greeter) => greeter("a").Greet())
  *
- * const exit = ClusterTest.run({ nodes: 3, layer: Greeters }, (sim) =>
+ * const exit = Simulation.run({ nodes: 3, layer: ClusterTest.layer(Greeters) }, (sim) =>
  *   Effect.gen(function*() {
  *     yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
  *     const runner = yield* ClusterTest.runnerOf(sim, Greeter, "a")
@@ -39,17 +40,15 @@
  * exit._tag // => "Success"
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
-import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import * as Lease from "@effect-gossip/core/lease/Lease"
 import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
 import type { OpenError } from "@effect-gossip/core/replication/Replication"
 import type * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import * as Operation from "@effect-gossip/testkit/Operation"
-import type { SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Cause from "effect/Cause"
 import type * as Entity from "effect/cluster/Entity"
@@ -65,7 +64,6 @@ import * as Snowflake from "effect/cluster/Snowflake"
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import type * as Exit from "effect/Exit"
 import * as HashRing from "effect/HashRing"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
@@ -100,18 +98,6 @@ export interface ClusterOptions {
   readonly persistMessages?: boolean | undefined
   /** Options of Effect Cluster. */
   readonly shardingConfig?: Partial<ShardingConfig["Service"]> | undefined
-}
-
-/**
- * Options of {@link run}. `layer` contains your entities, singletons and crons.
- *
- * @category options
- * @since 0.1.0
- */
-export interface RunOptions<R = never, E = never>
-  extends Omit<Simulation.RunOptions<R | Services, E | StartError>, "layer">, ClusterOptions
-{
-  readonly layer: Layer.Layer<R, E, Simulation.Services | Services>
 }
 
 /**
@@ -179,14 +165,6 @@ const sharedMessages = Layer.effect(
 ).pipe(Layer.provide([Simulation.shared(MessageStorage.MemoryDriver.layer), Snowflake.layerGenerator]))
 
 /**
- * The membership protocol that `NodeGossip.layer` uses by default: `Swim` with its defaults. Simulations use it too.
- *
- * @category layers
- * @since 0.1.0
- */
-export const protocol: Layer.Layer<never, GossipError<InvalidOption>> = Swim.layer()
-
-/**
  * Runs your entities, singletons and crons on a simulated node. Use it as the option `layer` of a simulation.
  *
  * **Details**
@@ -211,26 +189,6 @@ export const layer = <R, E>(
     Layer.provideMerge([Lease.layer({ duration }), SimulatedStore.layer])
   )
 }
-
-// -----------------------------------------------------------------------------
-// running
-// -----------------------------------------------------------------------------
-
-/**
- * Like `Simulation.run`, with Effect Cluster on each node.
- *
- * @category running
- * @since 0.1.0
- */
-export const run = <A, E, R = never, E2 = never>(
-  { layer: application, ...options }: RunOptions<R, E2>,
-  program: Simulation.Program<A, E, R | Services>
-): Exit.Exit<A, E | Simulation.SimulationError | SimulatedNetworkError> =>
-  Simulation.run({
-    protocol,
-    ...options,
-    layer: layer(application, options)
-  }, program)
 
 // -----------------------------------------------------------------------------
 // searching

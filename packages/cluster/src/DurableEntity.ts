@@ -61,6 +61,7 @@
  * const watch = Stream.runForEach(Counters.follow("visits"), Effect.log)
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"

@@ -37,6 +37,7 @@
  * While an entity moves, it can be listed for a moment on both runners, or on neither. Do not use the registry as a
  * lock.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { GaveUp, GossipError } from "@effect-gossip/core/Gossip"

@@ -25,6 +25,7 @@
  *   bytes. Numbers are safe integers.
  * - Times are milliseconds since 1970. Expiry uses the **store's clock**, so the clocks of runners do not affect it.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import { type GossipError, InvalidOption } from "@effect-gossip/core/Gossip"

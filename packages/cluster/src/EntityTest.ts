@@ -41,6 +41,7 @@
  *   }).pipe(Effect.provide(EntityTest.layer(Lamps))))
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import { Sharding } from "effect/cluster/Sharding"

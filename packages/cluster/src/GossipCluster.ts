@@ -21,6 +21,7 @@
  * )
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
@@ -43,8 +44,8 @@ import * as Option from "effect/Option"
 import type { SqlClient } from "effect/sql/SqlClient"
 import * as Stream from "effect/Stream"
 import * as ClusterStatus from "./ClusterStatus.ts"
-import * as GossipRunnerStorage from "./GossipRunnerStorage.ts"
 import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
+import * as ProvidedStorage from "./internal/shards/database/providedStorage.ts"
 import * as SqlDatabase from "./internal/shards/database/sqlDatabase.ts"
 import * as SqlRunners from "./internal/shards/database/sqlRunners.ts"
 
@@ -164,7 +165,7 @@ const layerOf = (options: Options<"sql"> | Options<"leases"> | Options<"byo">) =
         OpenError | Lease.StartError
       >
     case "byo":
-      return layerDatabase(options, GossipRunnerStorage.layerOver, Layer.empty) satisfies FailsWith<never>
+      return layerDatabase(options, ProvidedStorage.layer, Layer.empty) satisfies FailsWith<never>
   }
 }
 

@@ -6,6 +6,7 @@
  * `GossipCluster.layer` already includes this storage. Use this module for runners that talk over sockets or HTTP:
  * `NodeClusterSocket.layer` with `storage: "byo"`, and `NodeClusterHttp.layer`.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
@@ -13,29 +14,13 @@ import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import type { Lease } from "@effect-gossip/core/lease/Lease"
 import type { OpenError } from "@effect-gossip/core/replication/Replication"
 import type { EndpointTaken, MemberRpcError } from "@effect-gossip/core/rpc/MemberRpc"
-import { RunnerStorage } from "effect/cluster/RunnerStorage"
-import { ShardingConfig } from "effect/cluster/ShardingConfig"
-import * as Effect from "effect/Effect"
+import type { RunnerStorage } from "effect/cluster/RunnerStorage"
+import type { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Layer from "effect/Layer"
 import type { SqlClient } from "effect/sql/SqlClient"
-import { RunnerInfo } from "./internal/runnerInfo.ts"
-import * as DatabaseRunners from "./internal/shards/database/databaseRunners.ts"
 import * as SqlDatabase from "./internal/shards/database/sqlDatabase.ts"
 import * as SqlRunners from "./internal/shards/database/sqlRunners.ts"
-import { expiringLocks } from "./internal/shards/database/times.ts"
 import * as LeaseStorage from "./internal/shards/leases/leaseStorage.ts"
-
-/**
- * Takes runners, locks and machine ids from the `RunnerStorage` in the context, and reads its list of runners whenever
- * gossip reports a change. That storage must keep a runner and its locks for `shardLockExpiration` after each refresh.
- *
- * @category layers
- * @since 0.1.0
- */
-export const layerOver: Layer.Layer<RunnerStorage, never, RunnerStorage | ShardingConfig | Gossip.Services> = Layer
-  .effectContext(Effect.gen(function*() {
-    return yield* DatabaseRunners.make(yield* RunnerStorage, expiringLocks(yield* ShardingConfig))
-  })).pipe(Layer.provide(RunnerInfo.layer))
 
 /**
  * Keeps runners, locks and machine ids in the tables of Effect's `SqlRunnerStorage`.

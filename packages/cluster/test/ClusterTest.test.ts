@@ -51,7 +51,6 @@ const writeName = Effect.gen(function*() {
 
 it.simulation("a singleton runs on one node, and moves to another after a crash", {
   nodes: 3,
-  protocol: ClusterTest.protocol,
   layer: ClusterTest.layer(
     Singleton.make("job", Effect.forever(Effect.delay(writeName, "1 second"))).pipe(Layer.provideMerge(Journal.layer))
   )
@@ -69,7 +68,6 @@ it.simulation("a singleton runs on one node, and moves to another after a crash"
 
 it.simulation("a cron job runs once per period, even after a crash", {
   nodes: 3,
-  protocol: ClusterTest.protocol,
   layer: ClusterTest.layer(
     ClusterCron.make({ name: "report", cron: Cron.parseUnsafe("*/20 * * * * *", "UTC"), execute: writeName }).pipe(
       Layer.provideMerge(Journal.layer)
@@ -89,7 +87,6 @@ it.simulation("a cron job runs once per period, even after a crash", {
 it("oneOwner finds two owners if each side of a partition has its own lease store", () => {
   const exit = Simulation.run({
     nodes: 3,
-    protocol: ClusterTest.protocol,
     layer: Layer.provide(ClusterTest.layer(Counters), LeaseStore.layerMemory),
     faults: [Fault.partition(["n2"], { for: "16 seconds" })],
     invariants: [ClusterTest.oneOwner]

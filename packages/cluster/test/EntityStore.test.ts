@@ -7,10 +7,12 @@ import { assert, describe, it, vi } from "@effect/vitest"
 import { Arbitrary, Context, Effect, Exit, Fiber, FileSystem, Layer, Option, String } from "effect"
 import { SqlClient } from "effect/sql"
 import { varySeed } from "../../testkit/src/internal/seedPrefix.ts"
+import * as StoreServer from "../../testkit/src/internal/simulation/storeServer.ts"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as EntityStore from "../src/EntityStore.ts"
 import * as SimulatedStore from "../src/internal/store/simulatedStore.ts"
 import { allDue, claim, eventsAt, history, open, put, suite, writeOf } from "./support/entityStoreSuite.ts"
+import { runCluster } from "./support/runCluster.ts"
 
 const memory = Effect.map(EntityStore.makeMemory, Layer.succeed(EntityStore.EntityStore))
 
@@ -32,7 +34,7 @@ suite(
   "the simulated store",
   Effect.zipWith(
     memory,
-    SimulatedLeaseStore.make(),
+    StoreServer.make(),
     (server, { linkToEntities }) =>
       Layer.effect(EntityStore.EntityStore, SimulatedStore.connect).pipe(
         Layer.provide([server, Layer.effect(SimulatedLeaseStore.EntityStoreLink, linkToEntities("any"))])
@@ -119,7 +121,7 @@ describe("in a simulation", () => {
 
   it("a stalled operation takes effect after its process has crashed", () =>
     assert.deepStrictEqual(
-      ClusterTest.run(options, (sim) =>
+      runCluster(options, (sim) =>
         Effect.gen(function*() {
           yield* sim.inject(Fault.storeOutage({ group: ["n1"], for: "5 seconds" }))
           assert.isTrue(Option.isNone(yield* sim.on("n1", claimOn)))
@@ -143,7 +145,7 @@ describe("in a simulation", () => {
     "an outage can affect only the store of %s",
     (store) =>
       assert.deepStrictEqual(
-        ClusterTest.run(options, (sim) =>
+        runCluster(options, (sim) =>
           Effect.gen(function*() {
             yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
             yield* sim.inject(Fault.storeOutage({ store }))

@@ -21,11 +21,8 @@ import * as SchemaGetter from "effect/SchemaGetter"
 /**
  * Maximum length of an address in characters. A host name has at most 253 characters (RFC 1035 §2.3.4), the port has at
  * most 5, and there is a colon between them.
- *
- * @category constants
- * @since 0.1.0
  */
-export const maxLength = 259
+const maxLength = 259
 
 const octet = "(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
 const ipv4 = new RegExp(`^${octet}(?:\\.${octet}){3}:[1-9][0-9]{0,4}$`)

@@ -43,7 +43,8 @@ import * as NodeLifecycle from "./lifecycle/internal/layers.ts"
 import type { Lifecycle } from "./lifecycle/Lifecycle.ts"
 import { Discovery } from "./membership/Discovery.ts"
 import type { MembershipError, MetadataTooLarge } from "./membership/errors.ts"
-import * as Membership from "./membership/Membership.ts"
+import * as MembershipService from "./membership/internal/service.ts"
+import type * as Membership from "./membership/Membership.ts"
 import { discoverySeed } from "./membership/seedNames.ts"
 import type { NodeError, Unprotected } from "./node/errors.ts"
 import { checkProtection } from "./node/internal/exposure.ts"
@@ -56,6 +57,7 @@ import * as Canary from "./observability/internal/propagation/propagation.ts"
 import type { Overview } from "./observability/Overview.ts"
 import type { Propagation } from "./observability/Propagation.ts"
 import * as Presence from "./presence/internal/presenceLists.ts"
+import * as ReplicationService from "./replication/internal/service.ts"
 import { ReplicaStore } from "./replication/ReplicaStore.ts"
 import * as Replication from "./replication/Replication.ts"
 import * as TopicService from "./topic/internal/service.ts"
@@ -298,10 +300,10 @@ const layerChecked = (options: Options<Choice, Choice>, { isFromConfig }: { read
         Layer.provideMerge(OverviewService.layer),
         Layer.provideMerge(Canary.layer(settings)),
         Layer.provideMerge(Presence.layer),
-        Layer.provideMerge(Replication.layer(settings.replication)),
+        Layer.provideMerge(ReplicationService.layer(settings.replication)),
         Layer.provideMerge(TopicService.layer(settings.broadcast)),
         Layer.provideMerge(NodeLifecycle.layer(settings)),
-        Layer.provideMerge(Membership.layer(settings)),
+        Layer.provideMerge(MembershipService.layer(settings)),
         Layer.provideMerge(Node.layer({ id: name, ...settings })),
         Layer.provide(discovery === undefined ? Layer.empty : DiscoverySeed.layer(discovery, name)),
         Layer.provide(Layer.effectDiscard(checkProtection({ insecure, isFromConfig }))),

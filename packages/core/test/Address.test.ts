@@ -132,7 +132,7 @@ describe("Address", () => {
     const address = Address.makeUnsafe(parts)
     assert.isTrue(is(address))
     assert.strictEqual(read(address), address)
-    assert.isAtMost(address.length, Address.maxLength)
+    assert.isAtMost(address.length, 253 + ":65535".length)
     const again = Address.parts(address)
     assert.strictEqual(again.port, parts.port)
     assert.strictEqual(Address.makeUnsafe(again), address)

@@ -90,7 +90,6 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
   it.effect("a node can close even if no other node answers", () =>
     Effect.gen(function*() {
       let isCut = false
-      const { idealNetwork } = MemoryTransport
       const cuttable = (wire: MemoryTransport.Wire): MemoryTransport.Wire => ({
         data: (bytes) => isCut ? undefined : wire.data(bytes),
         credit: (count) => isCut ? undefined : wire.credit(count),
@@ -98,7 +97,9 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
         reset: () => isCut ? undefined : wire.reset()
       })
       const network = MemoryTransport.makeNetwork({
-        datagram: (...datagram) => isCut ? undefined : idealNetwork.datagram(...datagram),
+        datagram: (packet, to, deliver) => {
+          if (!isCut) deliver(packet, to)
+        },
         connect: (dial) => {
           if (isCut) return undefined
           dial.settle(dial.refusal())

@@ -8,6 +8,7 @@
  *
  * Use it in place of Node's `createServer` for a port that serves only `GossipHttp` or the dashboard.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import { HandshakeLimit } from "@effect-gossip/core/transport/Transport"

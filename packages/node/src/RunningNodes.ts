@@ -1,6 +1,7 @@
 /**
  * Finds the nodes of `NodeGossip.layer` that this user runs on this machine, whether or not they have joined a cluster.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Effect from "effect/Effect"

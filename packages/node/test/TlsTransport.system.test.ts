@@ -1,7 +1,7 @@
 import { Address, Gossip, Membership, SealedTransport, Swim } from "@effect-gossip/core"
 import * as NodeGossip from "@effect-gossip/node/NodeGossip"
 import * as TlsTransport from "@effect-gossip/node/TlsTransport"
-import { echo, peer, roundTrip, suite } from "@effect-gossip/testkit/TransportSuite"
+import { suite } from "@effect-gossip/testkit/TransportSuite"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import { afterAll, assert, it } from "@effect/vitest"
 import { Context, Effect, Exit, Layer, Logger, Schedule, Scope } from "effect"
@@ -10,6 +10,8 @@ import * as Fs from "node:fs"
 import * as Net from "node:net"
 import * as Tls from "node:tls"
 import { makeAuthority } from "../../../scripts/servers/certificates.ts"
+import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
+import { peer } from "../../testkit/src/internal/transportSuite/peer.ts"
 import { start } from "./nodes.ts"
 
 const scope = Scope.makeUnsafe()

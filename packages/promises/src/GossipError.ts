@@ -1,6 +1,7 @@
 /**
  * The one class of errors that this package throws.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 

@@ -2,6 +2,7 @@
  * The interface of a running node, which `join` returns. A _node_ is the part of your process that talks to the other
  * processes of the cluster. All durations are in milliseconds.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { StandardSchemaV1 } from "@standard-schema/spec"

@@ -1,6 +1,7 @@
 /**
  * Starts the node of this process.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Gossip from "@effect-gossip/core/Gossip"

@@ -16,6 +16,7 @@
  * await node.close()
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
 export * from "./GossipError.ts"

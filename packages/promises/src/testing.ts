@@ -31,6 +31,7 @@
  * Only the nodes are simulated. The timers, the sockets and the `Date` of your application stay real. So do not fake
  * them with `vi.useFakeTimers`, and do not expect `advance` to fire a `setTimeout` of your application.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"

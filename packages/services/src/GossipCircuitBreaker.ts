@@ -9,6 +9,7 @@
  * open period ends at that node, or when its process ends. When too few votes remain, each node that has only followed
  * the votes lets one trial call through. No call waits for the cluster.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import { OptionSchema } from "@effect-gossip/core/internal"

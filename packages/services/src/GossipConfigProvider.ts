@@ -35,6 +35,7 @@
  * const grow = GossipConfigProvider.Settings.use((settings) => settings.set("POOL_SIZE", "20"))
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { GaveUp, GossipError } from "@effect-gossip/core/Gossip"

@@ -9,6 +9,7 @@
  * The values survive as long as one node runs. Provide a `ReplicaStore` to keep them on disk. At a new node, reads
  * wait until it has the values of the cluster.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { LocalNode } from "@effect-gossip/core/node/LocalNode"

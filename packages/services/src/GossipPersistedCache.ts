@@ -10,6 +10,7 @@
  * node. A join or an orderly stop evicts nothing. If an invalidated key has over 4096 characters, the other nodes drop
  * the whole cache.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"

@@ -16,6 +16,7 @@
  * count that leaves the fewest tokens. Effect's adaptive limits, which learn a rate from the responses of a server,
  * start from scratch when their owner changes. A node keeps 1,000,000 counts, and then drops the oldest with a warning.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import { OptionSchema } from "@effect-gossip/core/internal"

@@ -16,6 +16,7 @@
  * An invalidation can reach a node before the write to replicated data that caused it, so a query could read the old
  * value. To follow a `ReplicatedMap`, use its `changes`.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/broadcast/Broadcast"

@@ -32,10 +32,11 @@
 import type * as Arbitrary from "effect/Arbitrary"
 import * as Duration from "effect/Duration"
 import * as Schema from "effect/Schema"
+import { durationOf } from "./internal/faults/faultExtent.ts"
 import { at, defined, Millis, millis, start, year } from "./internal/faults/faultFields.ts"
 import * as FaultGenerator from "./internal/faults/faultGenerator.ts"
 import * as FaultText from "./internal/faults/faultText.ts"
-import * as Latency from "./Latency.ts"
+import * as Latencies from "./internal/network/latencies.ts"
 import * as Operation from "./Operation.ts"
 import { OutageMode, Store } from "./SimulatedLeaseStore.ts"
 import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
@@ -46,13 +47,8 @@ import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
 
 const Name = Schema.String.check(Schema.isBetweenLength(1, 128))
 
-/**
- * Names of nodes, without duplicates.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Group = Schema.Array(Name).check(Schema.isMinLength(1), Schema.isUnique())
+/** Names of nodes, without duplicates. */
+const Group = Schema.Array(Name).check(Schema.isMinLength(1), Schema.isUnique())
 
 /**
  * @category schemas
@@ -72,57 +68,27 @@ const restarting = {
   id: Schema.optionalKey(Schema.Literal("new"))
 }
 
-/**
- * A node crashes, as in a power failure, and restarts after `for`. See {@link crash}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Crash = Schema.TaggedStruct("Crash", { ...lasting, ...restarting })
+/** A node crashes, as in a power failure, and restarts after `for`. See {@link crash}. */
+const Crash = Schema.TaggedStruct("Crash", { ...lasting, ...restarting })
 
-/**
- * The process of a node is killed, and restarts after `for`. See {@link kill}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Kill = Schema.TaggedStruct("Kill", { ...lasting, ...restarting })
+/** The process of a node is killed, and restarts after `for`. See {@link kill}. */
+const Kill = Schema.TaggedStruct("Kill", { ...lasting, ...restarting })
 
-/**
- * A new node joins, and leaves after `for`. See {@link join}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Join = Schema.TaggedStruct("Join", { ...lasting, node: Name })
+/** A new node joins, and leaves after `for`. See {@link join}. */
+const Join = Schema.TaggedStruct("Join", { ...lasting, node: Name })
 
-/**
- * The process of a node is paused. See {@link pause}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Pause = Schema.TaggedStruct("Pause", { ...lasting, node: Name })
+/** The process of a node is paused. See {@link pause}. */
+const Pause = Schema.TaggedStruct("Pause", { ...lasting, node: Name })
 
-/**
- * A processor is slow: each step of a fiber takes `step` milliseconds. See {@link slow}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Slow = Schema.TaggedStruct("Slow", {
+/** A processor is slow: each step of a fiber takes `step` milliseconds. See {@link slow}. */
+const Slow = Schema.TaggedStruct("Slow", {
   ...lasting,
   node: Name,
   step: Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1000 }))
 })
 
-/**
- * A wall clock changes by `by` milliseconds. See {@link clockJump}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const ClockJump = Schema.TaggedStruct("ClockJump", {
+/** A wall clock changes by `by` milliseconds. See {@link clockJump}. */
+const ClockJump = Schema.TaggedStruct("ClockJump", {
   ...at,
   node: Name,
   by: Schema.Finite.check(Schema.isBetween({ minimum: -year, maximum: year }))
@@ -130,51 +96,33 @@ export const ClockJump = Schema.TaggedStruct("ClockJump", {
 
 /**
  * The wall clock and the monotonic clock of a node run at 0.01 to 100 times their normal speed. See {@link clockDrift}.
- *
- * @category schemas
- * @since 0.1.0
  */
-export const ClockDrift = Schema.TaggedStruct("ClockDrift", {
+const ClockDrift = Schema.TaggedStruct("ClockDrift", {
   ...lasting,
   node: Name,
   rate: Schema.Finite.check(Schema.isBetween({ minimum: 0.01, maximum: 100 }))
 })
 
-/**
- * All messages between two groups are lost. See {@link partition}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Partition = Schema.TaggedStruct("Partition", {
+/** All messages between two groups are lost. See {@link partition}. */
+const Partition = Schema.TaggedStruct("Partition", {
   ...lasting,
   group: Group,
   from: Schema.optionalKey(Group)
 })
 
-/**
- * All messages from one group to another are lost. See {@link oneWayPartition}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const OneWayPartition = Schema.TaggedStruct("OneWayPartition", {
+/** All messages from one group to another are lost. See {@link oneWayPartition}. */
+const OneWayPartition = Schema.TaggedStruct("OneWayPartition", {
   ...lasting,
   from: Group,
   to: Schema.optionalKey(Group)
 })
 
-/**
- * Properties of links during a fault, with durations in milliseconds. `SimulatedNetwork.Link` describes them.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const LinkOptions = Schema.Struct({
-  latency: Schema.optionalKey(Latency.Encoded),
+/** Properties of links during a fault, with durations in milliseconds. `SimulatedNetwork.Link` describes them. */
+const LinkOptions = Schema.Struct({
+  latency: Schema.optionalKey(Latencies.Encoded),
   loss: Schema.optionalKey(Probability),
   duplication: Schema.optionalKey(Probability),
-  reordering: Schema.optionalKey(Schema.Struct({ probability: Probability, delay: Latency.Encoded })),
+  reordering: Schema.optionalKey(Schema.Struct({ probability: Probability, delay: Latencies.Encoded })),
   corruption: Schema.optionalKey(Probability),
   spoofing: Schema.optionalKey(Probability),
   bandwidth: Schema.optionalKey(Schema.Finite.check(Schema.isGreaterThan(0))),
@@ -188,13 +136,8 @@ export const LinkOptions = Schema.Struct({
  */
 export type LinkOptions = typeof LinkOptions.Type
 
-/**
- * The properties of some links change. See {@link link}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Link = Schema.TaggedStruct("Link", {
+/** The properties of some links change. See {@link link}. */
+const Link = Schema.TaggedStruct("Link", {
   ...lasting,
   group: Group,
   to: Schema.optionalKey(Group),
@@ -205,11 +148,8 @@ export const Link = Schema.TaggedStruct("Link", {
 /**
  * A firewall drops or rejects all packets of one protocol. See {@link blockUdp}, {@link blockTcp} and
  * {@link rejectTcp}.
- *
- * @category schemas
- * @since 0.1.0
  */
-export const Block = Schema.TaggedStruct("Block", {
+const Block = Schema.TaggedStruct("Block", {
   ...lasting,
   protocol: Schema.Literals(["UDP", "TCP"]),
   /** Only for TCP: whether the firewall answers with a reset. */
@@ -219,35 +159,20 @@ export const Block = Schema.TaggedStruct("Block", {
   oneWay: Schema.optionalKey(Schema.Boolean)
 })
 
-/**
- * Open connections are reset. See {@link resetConnections}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const ResetConnections = Schema.TaggedStruct("ResetConnections", {
+/** Open connections are reset. See {@link resetConnections}. */
+const ResetConnections = Schema.TaggedStruct("ResetConnections", {
   ...at,
   group: Group,
   from: Schema.optionalKey(Group)
 })
 
-/**
- * A node is behind a NAT. See {@link nat}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Nat = Schema.TaggedStruct("Nat", { ...lasting, node: Name, reachable: Schema.Boolean })
+/** A node is behind a NAT. See {@link nat}. */
+const Nat = Schema.TaggedStruct("Nat", { ...lasting, node: Name, reachable: Schema.Boolean })
 
-/**
- * Properties of host name lookups during a fault. `SimulatedNetwork.Lookups` describes them.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const LookupOptions = Schema.Struct({
+/** Properties of host name lookups during a fault. `SimulatedNetwork.Lookups` describes them. */
+const LookupOptions = Schema.Struct({
   failures: Schema.optionalKey(Probability),
-  latency: Schema.optionalKey(Latency.Encoded),
+  latency: Schema.optionalKey(Latencies.Encoded),
   order: Schema.optionalKey(Schema.Literals(["random", "nearest"])),
   answer: Schema.optionalKey(Schema.Literals(["all", "self"]))
 })
@@ -258,38 +183,23 @@ export const LookupOptions = Schema.Struct({
  */
 export type LookupOptions = typeof LookupOptions.Type
 
-/**
- * Lookups of host names fail, take longer, or return different answers. See {@link lookups}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Lookups = Schema.TaggedStruct("Lookups", {
+/** Lookups of host names fail, take longer, or return different answers. See {@link lookups}. */
+const Lookups = Schema.TaggedStruct("Lookups", {
   ...lasting,
   group: Schema.optionalKey(Group),
   lookups: LookupOptions
 })
 
-/**
- * Operations on a disk fail with these probabilities. See {@link disk}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Disk = Schema.TaggedStruct("Disk", {
+/** Operations on a disk fail with these probabilities. See {@link disk}. */
+const Disk = Schema.TaggedStruct("Disk", {
   ...lasting,
   node: Name,
   writes: Schema.optionalKey(Probability),
   reads: Schema.optionalKey(Probability)
 })
 
-/**
- * The stores of leases and durable entities are not available. See {@link storeOutage}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const StoreOutage = Schema.TaggedStruct("StoreOutage", {
+/** The stores of leases and durable entities are not available. See {@link storeOutage}. */
+const StoreOutage = Schema.TaggedStruct("StoreOutage", {
   ...lasting,
   group: Schema.optionalKey(Group),
   store: Schema.optionalKey(Store),
@@ -558,11 +468,11 @@ export const link = (
     _tag: "Link",
     group,
     link: {
-      ...(latency === undefined ? undefined : { latency: Latency.encode(latency) }),
+      ...(latency === undefined ? undefined : { latency: Latencies.encode(latency) }),
       ...defined(rest),
       ...(reordering === undefined
         ? undefined
-        : { reordering: { ...reordering, delay: Latency.encode(reordering.delay) } })
+        : { reordering: { ...reordering, delay: Latencies.encode(reordering.delay) } })
     },
     ...span(options),
     ...defined({ to: options?.to, oneWay: options?.oneWay })
@@ -649,7 +559,7 @@ export const lookups = (
   const { latency, ...rest } = lookups
   return {
     _tag: "Lookups",
-    lookups: { ...defined(rest), ...(latency === undefined ? undefined : { latency: Latency.encode(latency) }) },
+    lookups: { ...defined(rest), ...(latency === undefined ? undefined : { latency: Latencies.encode(latency) }) },
     ...span(options),
     ...defined({ group: options?.group })
   }
@@ -855,18 +765,6 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
 // -----------------------------------------------------------------------------
 
 /**
- * Returns the duration of a fault in milliseconds: 0 for a fault without a duration, and `Infinity` for a fault without
- * an end. An operation gives 0, because its duration is not known in advance.
- *
- * @category accessors
- * @since 0.1.0
- */
-export const durationOf = (fault: Fault): number =>
-  fault._tag === "ClockJump" || fault._tag === "ResetConnections" || Operation.isOperation(fault)
-    ? 0
-    : fault.for ?? Infinity
-
-/**
  * Returns the time at which the last fault starts or ends, in milliseconds. For a fault that never ends, its start time
  * is used.
  *
@@ -880,31 +778,6 @@ export const endOf = (schedule: Schedule): number => {
     end = Math.max(end, fault.at + (duration === Infinity ? 0 : duration))
   }
   return end
-}
-
-/**
- * Returns the nodes that a fault refers to.
- *
- * @category accessors
- * @since 0.1.0
- */
-export const nodes = (fault: Fault): ReadonlyArray<string> => {
-  if (Operation.isOperation(fault)) return []
-  switch (fault._tag) {
-    case "Partition":
-    case "ResetConnections":
-      return [...fault.group, ...fault.from ?? []]
-    case "OneWayPartition":
-      return [...fault.from, ...fault.to ?? []]
-    case "Link":
-    case "Block":
-      return [...fault.group, ...fault.to ?? []]
-    case "StoreOutage":
-    case "Lookups":
-      return fault.group ?? []
-    default:
-      return [fault.node]
-  }
 }
 
 /**

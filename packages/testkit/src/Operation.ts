@@ -55,46 +55,26 @@ const rollout = {
   }))
 }
 
-/**
- * The nodes are replaced one after another. See {@link rollingDeploy}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const RollingDeploy = Schema.TaggedStruct("RollingDeploy", {
+/** The nodes are replaced one after another. See {@link rollingDeploy}. */
+const RollingDeploy = Schema.TaggedStruct("RollingDeploy", {
   ...at,
   names: Schema.Literals(["same", "new"]),
   surge: Schema.optionalKey(count(0)),
   ...rollout
 })
 
-/**
- * A second set of nodes replaces the first. See {@link blueGreen}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const BlueGreen = Schema.TaggedStruct("BlueGreen", { ...at, overlap: Schema.optionalKey(Millis), ...rollout })
+/** A second set of nodes replaces the first. See {@link blueGreen}. */
+const BlueGreen = Schema.TaggedStruct("BlueGreen", { ...at, overlap: Schema.optionalKey(Millis), ...rollout })
 
-/**
- * The number of nodes changes. See {@link scale}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Scale = Schema.TaggedStruct("Scale", {
+/** The number of nodes changes. See {@link scale}. */
+const Scale = Schema.TaggedStruct("Scale", {
   ...at,
   nodes: count(1),
   disks: Schema.optionalKey(Schema.Literal("old"))
 })
 
-/**
- * All nodes stop, and start again. See {@link fullRestart}.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const FullRestart = Schema.TaggedStruct("FullRestart", { ...at, downtime: Schema.optionalKey(Millis), version })
+/** All nodes stop, and start again. See {@link fullRestart}. */
+const FullRestart = Schema.TaggedStruct("FullRestart", { ...at, downtime: Schema.optionalKey(Millis), version })
 
 /**
  * An operation. Its durations are in milliseconds.

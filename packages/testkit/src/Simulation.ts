@@ -168,14 +168,6 @@ export interface RunOptions<R = never, E = never> extends Options<R, E> {
 }
 
 /**
- * Defaults of {@link RunOptions}.
- *
- * @category options
- * @since 0.1.0
- */
-export const defaults: { readonly checkEvery: Duration.Input } = { checkEvery: "100 millis" }
-
-/**
  * Address families of a node. The node advertises the address of the first one.
  *
  * @category options
@@ -754,7 +746,7 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
   program: (simulation: Simulation<NoInfer<R>>) => Effect.Effect<A, E, R2>,
   observer?: (event: SimulationEvent) => void
 ) {
-  const { checkEvery = defaults.checkEvery, faults = [], invariants = [] } = options
+  const { checkEvery = "100 millis", faults = [], invariants = [] } = options
   const network = yield* SimulatedNetwork.make({ seed: options.seed, link: options.link })
   const interval = yield* positive("checkEvery", checkEvery)
   const nodesScope = yield* Scope.make()
@@ -934,18 +926,7 @@ export type Exploration = Held | Broken
  * @since 0.1.0
  */
 export const explore = <A, E, R = never, E2 = never>(options: ProgramOptions<A, E, R, E2>): Exploration =>
-  Effect.runSync(search(options, Effect.void))
-
-/**
- * Like {@link explore}, but yields to the JavaScript event loop between runs. Use it to show progress, or to interrupt
- * a long search.
- *
- * @category searching
- * @since 0.1.0
- */
-export const exploreEffect = <A, E, R = never, E2 = never>(
-  options: ProgramOptions<A, E, R, E2>
-): Effect.Effect<Exploration> => search(options, Effect.yieldNow)
+  Effect.runSync(search(options))
 
 /**
  * Options of a search that runs a program.
@@ -958,10 +939,7 @@ export type ProgramOptions<A, E, R, E2> = ExploreOptions<R, E2> & {
   readonly program?: Program<A, E, R> | undefined
 }
 
-const search = <A, E, R, E2>(
-  options: ProgramOptions<A, E, R, E2>,
-  between: Effect.Effect<void>
-): Effect.Effect<Exploration> => {
+const search = <A, E, R, E2>(options: ProgramOptions<A, E, R, E2>): Effect.Effect<Exploration> => {
   const { faults, maxShrinks = 300, onRun, program = noProgram, seeds = 100, title = "exploration", ...rest } = options
   return Effect.gen(function*() {
     yield* Nodes.check(options)
@@ -976,8 +954,7 @@ const search = <A, E, R, E2>(
           // them, the other nodes could not find a node that has moved.
           : yield* Search.faultsOf(nodes.map(({ name }) => name), { moves: options.hosts !== undefined, ...faults }),
         maxShrinks,
-        onRun,
-        between
+        onRun
       },
       { title, nodes },
       (attempt, observer) =>
@@ -1017,14 +994,6 @@ export const replay = <A, E, R = never, E2 = never>(
     ? Exit.failCause(attempt.cause)
     : run({ trace: true, ...options, ...attempt.value }, program)
 }
-
-/**
- * Name of the environment variable that holds a replay token for `it.simulation`.
- *
- * @category replaying
- * @since 0.1.0
- */
-export const replayVariable = "SIMULATION_REPLAY"
 
 /**
  * Returns the replay token of a run: its seed and faults as one line of JSON.

@@ -57,9 +57,6 @@ export type {
   OpenOptions
 }
 
-export { echo, roundTrip } from "./internal/transportSuite/ends.ts"
-export { type Peer, peer, type Receiver } from "./internal/transportSuite/peer.ts"
-
 /**
  * Options of the suite.
  *

@@ -10,7 +10,7 @@
  *
  * - {@link run} runs a whole program in virtual time.
  * - {@link layer} provides virtual time to a test that runs on the host, such as `it.effect`. The test advances time
- *   with {@link adjust}, {@link setTime} and {@link runUntil}.
+ *   with {@link adjust} and {@link runUntil}.
  *
  * **Example** (Sleeping for an hour)
  *
@@ -98,11 +98,8 @@ export interface RunOptions extends Options {
  *
  * The wall clock starts at a realistic time. A clock that starts at 0 would hide errors, because 0 is also the usual
  * value of a time that was never set.
- *
- * @category options
- * @since 0.1.0
  */
-export const defaults: {
+const defaults: {
   readonly epoch: number
   readonly maxTasksPerInstant: number
   readonly atMost: Duration.Duration
@@ -209,11 +206,8 @@ export class VirtualTime extends Context.Service<VirtualTime, {
  *
  * The host's scheduler and the virtual scheduler then run side by side. If a host fiber wakes a virtual-time fiber, for
  * example by completing a `Deferred`, the host's scheduler runs the woken fiber.
- *
- * @category constructors
- * @since 0.1.0
  */
-export const make: (options?: Options) => Effect.Effect<VirtualTime["Service"]> = Effect.fnUntraced(function*(options) {
+const make: (options?: Options) => Effect.Effect<VirtualTime["Service"]> = Effect.fnUntraced(function*(options) {
   const scheduler = yield* Scheduler.Scheduler
   const clock = yield* Clock.Clock
   return fromLoop(makeLoop(options, scheduler.makeDispatcher()), options, clock)
@@ -341,23 +335,6 @@ export const adjust = (duration: Duration.Input): Effect.Effect<void, never, Vir
   VirtualTime.use((time) => time.adjust(duration))
 
 /**
- * Advances time to a wall clock time, in milliseconds since 1970. Dies if that time has passed.
- *
- * @category controlling time
- * @since 0.1.0
- */
-export const setTime = (timestamp: number): Effect.Effect<void, never, VirtualTime> =>
-  VirtualTime.use((time) => time.setTime(timestamp))
-
-/**
- * Runs all ready tasks without advancing time.
- *
- * @category controlling time
- * @since 0.1.0
- */
-export const flush: Effect.Effect<void, never, VirtualTime> = VirtualTime.use((time) => time.flush)
-
-/**
  * Advances time until a condition holds, and returns how long that took. Fails with `NotReached` after `atMost`.
  *
  * @category controlling time
@@ -368,16 +345,6 @@ export const runUntil = <E = never, R = never>(
   options: { readonly atMost: Duration.Input; readonly every?: Duration.Input | undefined }
 ): Effect.Effect<Duration.Duration, VirtualTimeError | E, R | VirtualTime> =>
   VirtualTime.use((time) => time.runUntil(condition, options))
-
-/**
- * Returns the virtual time since the start.
- *
- * @category controlling time
- * @since 0.1.0
- */
-export const elapsed: Effect.Effect<Duration.Duration, never, VirtualTime> = VirtualTime.useSync((time) =>
-  Duration.millis(time.elapsedUnsafe())
-)
 
 // -----------------------------------------------------------------------------
 // errors

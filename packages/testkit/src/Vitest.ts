@@ -172,7 +172,10 @@ function tester(define: typeof test | typeof test.only): SimulationTest {
   }
 }
 
-const replayToken = Config.String(Simulation.replayVariable).pipe(Config.option)
+/** Name of the environment variable that holds a replay token for `it.simulation`. */
+const replayVariable = "SIMULATION_REPLAY"
+
+const replayToken = Config.String(replayVariable).pipe(Config.option)
 
 const perform = async (options: AnyOptions, program: AnyProgram, context: TestContext): Promise<void> => {
   const token = Effect.runSync(replayToken.parse(ConfigProvider.fromEnv()))
@@ -236,7 +239,7 @@ const failure = async (
   const lines = [
     problem,
     "",
-    `replay: ${Simulation.replayVariable}=${quote(replay)} vitest run ${task.file.name} -t ${quote(patternOf(task))}`
+    `replay: ${replayVariable}=${quote(replay)} vitest run ${task.file.name} -t ${quote(patternOf(task))}`
   ]
   if (timeline !== undefined) {
     const svg = Timeline.svg(timeline)

@@ -1,5 +1,4 @@
 export * as Fault from "./Fault.ts"
-export * as Interceptor from "./Interceptor.ts"
 export * as Invariant from "./Invariant.ts"
 export * as Latency from "./Latency.ts"
 export * as Operation from "./Operation.ts"

@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Fault from "../src/Fault.ts"
+import { nodesOf } from "../src/internal/faults/faultExtent.ts"
 import { varySeed } from "../src/internal/seedPrefix.ts"
 
 const nodes = ["n0", "n1", "n2", "n3"]
@@ -102,7 +103,7 @@ describe("Fault", () => {
           for (const fault of schedule) {
             assert.isTrue(fault.at >= 100 && fault.at <= 5000)
             if ("for" in fault) assert.isTrue(fault.for === undefined || fault.for > 0 && fault.for <= 900)
-            assert.notInclude(Fault.nodes(fault), "n0")
+            assert.notInclude(nodesOf(fault), "n0")
             assert.isNotEmpty(Fault.format(fault))
           }
           assert.deepStrictEqual(Schema.decodeSync(json)(Schema.encodeSync(json)(schedule)), schedule)

@@ -5,7 +5,9 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
+import * as DetectorInvariants from "../../core/test/support/detectorInvariants.ts"
 import * as Fault from "../src/Fault.ts"
+import * as MembershipInvariants from "../src/internal/invariants/membershipInvariants.ts"
 import * as Invariant from "../src/Invariant.ts"
 import * as Simulation from "../src/Simulation.ts"
 
@@ -72,7 +74,7 @@ describe("invariants", () => {
 })
 
 describe("completeness", () => {
-  const invariants = [Invariant.completeness({ within: "20 seconds" })]
+  const invariants = [MembershipInvariants.completeness({ within: "20 seconds" })]
   const faults = [Fault.crash("n2", { at: "5 seconds" })]
 
   it("completeness holds if all nodes detect a crash in time", () => {
@@ -91,20 +93,20 @@ describe("accuracy", () => {
   const faults = [Fault.partition(["n2"], { at: "5 seconds", for: "90 seconds" })]
 
   it("accuracy holds if the two sides of a partition see each other again in time", () => {
-    assert.isUndefined(violated({ faults, invariants: [Invariant.accuracy({ within: "70 seconds" })] }))
+    assert.isUndefined(violated({ faults, invariants: [MembershipInvariants.accuracy({ within: "70 seconds" })] }))
   })
 
   it("accuracy is violated if the two sides of a partition do not see each other again in time", () => {
     const protocol = Swim.layer({ reconnectInterval: "24 hours" })
     assert.match(
-      violated({ faults, protocol, invariants: [Invariant.accuracy({ within: "70 seconds" })] })!,
+      violated({ faults, protocol, invariants: [MembershipInvariants.accuracy({ within: "70 seconds" })] })!,
       /^invariant "accuracy" is violated after 165(\.\d+)? s: n. sees n. as dead$/
     )
   })
 })
 
 describe("bystanders", () => {
-  const invariants = [Invariant.bystanders({ within: "20 seconds" })]
+  const invariants = [DetectorInvariants.bystanders({ within: "20 seconds" })]
 
   it("the invariant `bystanders` holds while faults affect only other nodes", () => {
     // n3 can reach only n1, so it may falsely report n0 and n2 as suspect
@@ -137,7 +139,7 @@ describe("bystanders", () => {
         yield* sim.start("n4")
         yield* sim.advance("1 minute")
       })
-    const invariants = [Invariant.bystanders({ within: "1 second" })]
+    const invariants = [DetectorInvariants.bystanders({ within: "1 second" })]
     assert.isUndefined(violated({ nodes: 5, gossip: { seeds: ["n3"] }, invariants }, restart))
   })
 
@@ -168,7 +170,7 @@ describe("convergence", () => {
       violated({
         protocol,
         gossip: (_, index) => index === 2 ? { seeds: ["n2"] } : {},
-        invariants: [Invariant.convergence({ within: "10 seconds" })]
+        invariants: [MembershipInvariants.convergence({ within: "10 seconds" })]
       })!,
       /^invariant "convergence" is violated after 10(\.\d+)? s: n0 sees n2 as not there, which is alive in incarnation \d+$/
     )
@@ -178,18 +180,23 @@ describe("convergence", () => {
 describe("resource invariants", () => {
   it("resource invariants hold in a run without errors", () => {
     assert.isUndefined(violated({
-      invariants: [Invariant.datagramSize(), Invariant.capacities(), Invariant.incarnations, Invariant.noLeaks],
+      invariants: [
+        MembershipInvariants.datagramSize(),
+        MembershipInvariants.capacities(),
+        MembershipInvariants.incarnations,
+        Invariant.noLeaks
+      ],
       faults: [Fault.crash("n1", { at: "2 seconds", for: "5 seconds" })]
     }))
   })
 
   it("resource invariants are violated if a datagram or a mailbox exceeds its limit", () => {
     assert.match(
-      violated({ invariants: [Invariant.datagramSize({ limit: 20 })] })!,
+      violated({ invariants: [MembershipInvariants.datagramSize({ limit: 20 })] })!,
       /sent \d+ bytes, more than 20/
     )
     assert.match(
-      violated({ invariants: [Invariant.capacities({ mailbox: 0 })] })!,
+      violated({ invariants: [MembershipInvariants.capacities({ mailbox: 0 })] })!,
       /gossip_mailbox_peak of n. is \d+, more than 0/
     )
   })

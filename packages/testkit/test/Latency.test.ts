@@ -2,11 +2,12 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Duration from "effect/Duration"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import * as Latencies from "../src/internal/network/latencies.ts"
 import * as SplitRandom from "../src/internal/splitRandom.ts"
 import * as Latency from "../src/Latency.ts"
 
 const draw = (latency: Latency.Input, count = 20_000): ReadonlyArray<number> => {
-  const sampler = Result.getOrThrow(Latency.sampler(latency))
+  const sampler = Result.getOrThrow(Latencies.sampler(latency))
   const random = SplitRandom.make("latency")
   return Array.from({ length: count }, () => sampler(random)).sort((a, b) => a - b)
 }
@@ -15,13 +16,13 @@ const quantile = (draws: ReadonlyArray<number>, q: number): number => draws[Math
 const mean = (draws: ReadonlyArray<number>): number => draws.reduce((a, b) => a + b) / draws.length
 
 const problemOf = (latency: Latency.Input): string | undefined => {
-  const sampler = Latency.sampler(latency)
+  const sampler = Latencies.sampler(latency)
   return Result.isFailure(sampler) ? sampler.failure : undefined
 }
 
 describe("Latency", () => {
   it("a constant latency uses no randomness", () => {
-    const sampler = Result.getOrThrow(Latency.sampler("1500 micros"))
+    const sampler = Result.getOrThrow(Latencies.sampler("1500 micros"))
     const random = SplitRandom.make("constant")
     assert.strictEqual(sampler(random), 1.5)
     assert.strictEqual(random.nextDoubleUnsafe(), SplitRandom.make("constant").nextDoubleUnsafe())

@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { KeyValueStore } from "effect/persistence/KeyValueStore"
 import * as Fault from "../src/Fault.ts"
+import { durationOf } from "../src/internal/faults/faultExtent.ts"
 import { varySeed } from "../src/internal/seedPrefix.ts"
 import * as Invariant from "../src/Invariant.ts"
 import * as Operation from "../src/Operation.ts"
@@ -267,7 +268,7 @@ describe("a search", () => {
       assert.includeMembers(drawn.map(({ _tag }) => _tag), [...Operation.kinds])
       const partitions = drawn.filter((fault) => fault._tag === "Partition")
       const share = (part: ReadonlyArray<unknown>) => part.length / partitions.length
-      assert.closeTo(share(partitions.filter((fault) => Fault.durationOf(fault) > 60_000)), 0.25, 0.1)
+      assert.closeTo(share(partitions.filter((fault) => durationOf(fault) > 60_000)), 0.25, 0.1)
       assert.isAbove(share(partitions.filter(({ from, group }) => group.length === 1 && from?.length === 1)), 0.4)
     }))
 })

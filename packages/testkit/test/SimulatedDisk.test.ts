@@ -7,7 +7,8 @@ import * as KeyValueStore from "effect/persistence/KeyValueStore"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
-import * as SimulatedDisk from "../src/SimulatedDisk.ts"
+import * as Disk from "../src/internal/simulation/disk.ts"
+import type * as SimulatedDisk from "../src/SimulatedDisk.ts"
 import * as VirtualTime from "../src/VirtualTime.ts"
 
 // -----------------------------------------------------------------------------
@@ -18,9 +19,9 @@ const storeOf = (disk: SimulatedDisk.SimulatedDisk) =>
   Effect.map(disk.open, (context) => Context.get(context, KeyValueStore.KeyValueStore))
 
 /** Opens a disk for the duration of the test. */
-const opened = (options?: SimulatedDisk.Options) =>
+const opened = (options?: Disk.Options) =>
   Effect.gen(function*() {
-    const disk = yield* SimulatedDisk.make(options)
+    const disk = yield* Disk.make(options)
     return { disk, store: yield* storeOf(disk) }
   })
 
@@ -123,7 +124,7 @@ describe("SimulatedDisk", () => {
   both(
     "keeps its entries across a restart, and refuses access from the old process",
     Effect.gen(function*() {
-      const disk = yield* SimulatedDisk.make()
+      const disk = yield* Disk.make()
       const scope = yield* Scope.make()
       const first = yield* Scope.provide(storeOf(disk), scope)
       yield* first.set("a", "1")
@@ -307,13 +308,11 @@ describe("SimulatedDisk", () => {
 
   it.effect("provides the store as a layer, and treats each build of the layer as a new process", () =>
     Effect.gen(function*() {
-      const disk = yield* SimulatedDisk.make()
+      const disk = yield* Disk.make()
       const life = <A, E>(program: (store: KeyValueStore.KeyValueStore) => Effect.Effect<A, E>) =>
         KeyValueStore.KeyValueStore.use(program).pipe(Effect.provide(disk.layer))
       const former = yield* life((store) => Effect.as(store.set("a", "1"), store))
       assert.strictEqual(yield* life((store) => store.get("a")), "1")
       assert.include((yield* Effect.flip(former.get("a"))).message, "process")
-      const own = KeyValueStore.KeyValueStore.use((store) => store.size)
-      assert.strictEqual(yield* Effect.provide(own, SimulatedDisk.layer()), 0)
     }).pipe(Effect.provide(VirtualTime.layer())))
 })

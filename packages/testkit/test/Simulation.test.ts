@@ -1,5 +1,4 @@
 import { Membership, Metrics as MembershipMetrics } from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
 import * as Swim from "@effect-gossip/core/membership/Swim"
 import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
 import { assert, describe, it } from "@effect/vitest"
@@ -8,6 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Metric from "effect/Metric"
 import * as Option from "effect/Option"
+import * as MemberMetadata from "../../core/src/membership/memberMetadata.ts"
 import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as Simulation from "../src/Simulation.ts"
 
@@ -37,7 +37,8 @@ describe("Simulation", () => {
         assert.deepStrictEqual(
           members.map((
             member
-          ) => [member.id, new TextDecoder().decode(Option.getOrThrow(Metadata.sections(member)).get("a"))]).toSorted(),
+          ) => [member.id, new TextDecoder().decode(Option.getOrThrow(MemberMetadata.sections(member)).get("a"))])
+            .toSorted(),
           [["x", "x0"], ["y", "y1"]]
         )
       }))

@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
+import * as Recorder from "../src/internal/timeline/recorder.ts"
 import type { SimulationEvent } from "../src/SimulationEvent.ts"
 import * as Timeline from "../src/Timeline.ts"
 import { address, believes, datagram, everything, frame, ping, started, timeline } from "./internal/timeline/fixture.ts"
@@ -137,7 +138,7 @@ describe("Timeline.svg", () => {
   })
 
   it("limits the size of the picture", () => {
-    const recorder = Timeline.recorder()
+    const recorder = Recorder.recorder()
     const payload = frame(ping(1, "b"))
     for (let i = 0; i < 40_000; i++) datagram(i, [0, 1], [i, i + 20.123], payload).forEach(recorder.record)
     const svg = Timeline.svg(recorder.timeline(timeline([], { end: 40_020 })), { routine: true })
@@ -161,7 +162,7 @@ describe("Timeline.recorder", () => {
   const run = { title: "a run", seed: 1, nodes: everything.nodes, end: 10_000 }
 
   it("keeps all events in order until the recording is full", () => {
-    const recorder = Timeline.recorder()
+    const recorder = Recorder.recorder()
     everything.events.forEach(recorder.record)
     const kept = recorder.timeline(run)
     assert.deepStrictEqual(kept.events, everything.events)
@@ -169,7 +170,7 @@ describe("Timeline.recorder", () => {
   })
 
   it("drops the oldest messages first, and counts them", () => {
-    const recorder = Timeline.recorder({ capacity: 10 })
+    const recorder = Recorder.recorder({ capacity: 10 })
     recorder.record(started(0, 0))
     for (let i = 0; i < 10; i++) datagram(i, [0, 1], [i + 1, i + 1.5], frame(ping(i, "b"))).forEach(recorder.record)
     const { events, truncated } = recorder.timeline(run)
@@ -181,13 +182,13 @@ describe("Timeline.recorder", () => {
   })
 
   it("drops events other than messages only when no messages are left", () => {
-    const recorder = Timeline.recorder({ capacity: 2 })
+    const recorder = Recorder.recorder({ capacity: 2 })
     for (let life = 1; life <= 5; life++) recorder.record(started(0, life, life))
     assert.deepStrictEqual(recorder.timeline(run).events.map(({ at }) => at), [4, 5])
   })
 
   it("limits the total size of the recorded datagrams", () => {
-    const recorder = Timeline.recorder({ maxBytes: 1000 })
+    const recorder = Recorder.recorder({ maxBytes: 1000 })
     for (let i = 0; i < 20; i++) datagram(i, [0, 1], [i, i], new Uint8Array(300)).forEach(recorder.record)
     const sent = recorder.timeline(run).events.filter((event) => event._tag === "DatagramSent")
     assert.deepStrictEqual(sent.map(({ id }) => id), [17, 18, 19])
@@ -196,7 +197,7 @@ describe("Timeline.recorder", () => {
   })
 
   it("copies payloads, so that later changes do not affect the recording", () => {
-    const recorder = Timeline.recorder()
+    const recorder = Recorder.recorder()
     const payload = frame(ping(1, "b"))
     recorder.record(datagram(0, [0, 1], [1, 2], payload)[0]!)
     payload.fill(0)

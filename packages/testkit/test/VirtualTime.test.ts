@@ -14,6 +14,9 @@ import * as Schema from "effect/Schema"
 import * as TestClock from "effect/testing/TestClock"
 import * as VirtualTime from "../src/VirtualTime.ts"
 
+/** 2026-01-01T00:00:00Z */
+const defaultEpoch = 1_767_225_600_000
+
 /** Returns the reason of the `VirtualTimeError` with which a program ends. */
 const reasonOf = <A, E>(exit: Exit.Exit<A, E>): VirtualTime.VirtualTimeErrorReason => {
   if (Exit.isSuccess(exit)) throw new Error("expected a failure, but it succeeded")
@@ -195,7 +198,7 @@ describe("VirtualTime sleeps", () => {
   it("sleeps advance time even if they are shorter than a microsecond", () => {
     const program = Effect.gen(function*() {
       yield* Effect.sleep("1 nano")
-      return yield* VirtualTime.elapsed
+      return yield* VirtualTime.VirtualTime.useSync((time) => Duration.millis(time.elapsedUnsafe()))
     })
     assert.deepStrictEqual(VirtualTime.runUnsafe(program), Duration.micros(1n))
   })
@@ -269,10 +272,10 @@ const moving = (
     Effect.gen(function*() {
       const count = yield* counter
       const start = yield* Clock.currentTimeMillis
-      yield* VirtualTime.setTime(start + 90_500)
+      yield* VirtualTime.VirtualTime.use((time) => time.setTime(start + 90_500))
       assert.strictEqual(yield* Clock.currentTimeMillis, start + 90_500)
       assert.strictEqual(count.seconds, 90)
-      const exit = yield* Effect.exit(VirtualTime.setTime(start))
+      const exit = yield* Effect.exit(VirtualTime.VirtualTime.use((time) => time.setTime(start)))
       assert.deepInclude(reasonOf(exit), { _tag: "InvalidArgument", argument: "timestamp" })
     }).pipe(Effect.scoped)
   )
@@ -285,7 +288,7 @@ const moving = (
       yield* Effect.forkChild(
         Effect.andThen(Effect.repeat(Effect.yieldNow, Schedule.recurs(10)), Effect.sync(() => (isDone = true)))
       )
-      yield* VirtualTime.flush
+      yield* VirtualTime.VirtualTime.use((time) => time.flush)
       assert.isTrue(isDone)
       assert.strictEqual(yield* Clock.currentTimeMillis, start)
     })
@@ -464,7 +467,7 @@ describe("VirtualTime controlled by the host", () => {
 
   it.effect("does not change the clock of fibers that do not use it", () =>
     Effect.gen(function*() {
-      const time = yield* VirtualTime.make()
+      const time = yield* Effect.provide(VirtualTime.VirtualTime, VirtualTime.layer())
       const start = yield* Clock.currentTimeMillis
       let isDone = false
       yield* Effect.forkChild(Effect.andThen(Effect.sleep("1 second"), Effect.sync(() => (isDone = true))))
@@ -479,7 +482,7 @@ describe("VirtualTime controlled by the host", () => {
     Effect.gen(function*() {
       const question = yield* Deferred.make<number>()
       const answer = yield* Deferred.make<number>()
-      const time = yield* VirtualTime.make()
+      const time = yield* Effect.provide(VirtualTime.VirtualTime, VirtualTime.layer())
       yield* Effect.gen(function*() {
         const n = yield* Deferred.await(question)
         yield* Effect.yieldNow
@@ -506,7 +509,7 @@ describe("VirtualTime controlled by the host", () => {
       yield* Effect.forkScoped(Effect.sleep("2 seconds"))
       yield* Effect.forkScoped(Effect.sleep("1 second"))
       yield* VirtualTime.adjust("500 millis")
-      const start = VirtualTime.defaults.epoch
+      const start = defaultEpoch
       assert.strictEqual(clock.stateUnsafe().timestamp, start + 500)
       assert.deepStrictEqual(clock.stateUnsafe().sleeps.map(([end]) => end), [start + 1000, start + 2000])
       yield* VirtualTime.adjust("1 second")
@@ -517,7 +520,7 @@ describe("VirtualTime controlled by the host", () => {
     Effect.gen(function*() {
       const virtual = yield* Clock.currentTimeMillis
       const live = yield* TestClock.withLive(Clock.currentTimeMillis)
-      assert.strictEqual(virtual, VirtualTime.defaults.epoch)
+      assert.strictEqual(virtual, defaultEpoch)
       assert.isAbove(live, 1_577_836_800_000)
     }).pipe(Effect.provide(VirtualTime.layer())))
 })

@@ -2,6 +2,7 @@ import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
 import * as Fault from "../src/Fault.ts"
+import * as MembershipInvariants from "../src/internal/invariants/membershipInvariants.ts"
 import * as Invariant from "../src/Invariant.ts"
 import { it } from "../src/Vitest.ts"
 
@@ -33,7 +34,7 @@ describe("it.simulation", () => {
   let runs = 0
   it.simulation(
     "runs each seed once",
-    { nodes: 3, seeds: 5, faults: { maxFaults: 2 }, invariants: [Invariant.incarnations] },
+    { nodes: 3, seeds: 5, faults: { maxFaults: 2 }, invariants: [MembershipInvariants.incarnations] },
     () => Effect.sync(() => void runs++)
   )
   it("the search has run all seeds", () => {

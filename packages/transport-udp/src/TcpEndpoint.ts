@@ -13,6 +13,7 @@
  * The endpoint resets the socket and interrupts its handler after 10 seconds, or earlier if there are too many
  * unfinished handshakes (`Transport.HandshakeLimit`).
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import type { Address } from "@effect-gossip/core/Address"

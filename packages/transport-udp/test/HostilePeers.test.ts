@@ -1,7 +1,7 @@
-import { echo, roundTrip } from "@effect-gossip/testkit/TransportSuite"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Metric from "effect/Metric"
+import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
 import * as metrics from "../src/internal/metrics.ts"
 import { bytes, connect, eventually, open, withMetrics } from "./utils.ts"
 

@@ -1,6 +1,5 @@
 import * as Address from "@effect-gossip/core/Address"
 import { type Handler, Transport } from "@effect-gossip/core/transport/Transport"
-import { echo, roundTrip } from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { assert, describe, it } from "@effect/vitest"
 import * as Config from "effect/Config"
@@ -14,6 +13,7 @@ import * as Queue from "effect/Queue"
 import * as Scope from "effect/Scope"
 import * as Dgram from "node:dgram"
 import { isMainThread } from "node:worker_threads"
+import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
 import { bytes, filled, freeAddress, listen, live6, open, portOf, reasonOf, tagOf, take, udp } from "./utils.ts"
 
 /** A name service with fixed addresses. */

@@ -1,10 +1,10 @@
 import { SealedTransport, type Transport } from "@effect-gossip/core"
 import { Cipher } from "@effect-gossip/core/transport/Cipher"
 import { cipher as portable } from "@effect-gossip/core/transport/PortableCipher"
-import { echo, roundTrip } from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, type Redacted } from "effect"
+import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
 import { nativeCipher } from "../src/internal/cipher.ts"
 import { bytes, connect, eventually, filled } from "./utils.ts"
 

@@ -5,7 +5,6 @@ import * as Address from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { Packet } from "@effect-gossip/core/transport/MemoryTransport"
 import type { TransportError } from "@effect-gossip/core/transport/Transport"
-import { peer, type Receiver } from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -15,6 +14,7 @@ import type * as Scope from "effect/Scope"
 import * as Dgram from "node:dgram"
 import * as Net from "node:net"
 import * as Os from "node:os"
+import { peer, type Receiver } from "../../testkit/src/internal/transportSuite/peer.ts"
 
 export const hasLoopback6 = Object.values(Os.networkInterfaces()).flat().some((entry) => entry?.address === "::1")
 

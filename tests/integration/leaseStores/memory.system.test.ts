@@ -1,8 +1,8 @@
 import { LeaseStore } from "@effect-gossip/core"
-import { SimulatedLeaseStore } from "@effect-gossip/testkit"
 import * as LeaseStoreSuite from "@effect-gossip/testkit/LeaseStoreSuite"
 import { Effect, Layer } from "effect"
+import * as StoreServer from "../../../packages/testkit/src/internal/simulation/storeServer.ts"
 
 LeaseStoreSuite.suite("the simulated store", {
-  storage: Effect.map(SimulatedLeaseStore.make(), ({ connect }) => Layer.effect(LeaseStore.LeaseStore, connect("any")))
+  storage: Effect.map(StoreServer.make(), ({ connect }) => Layer.effect(LeaseStore.LeaseStore, connect("any")))
 })

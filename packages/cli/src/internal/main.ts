@@ -5,7 +5,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Runtime from "effect/Runtime"
-import * as Cli from "../Cli.ts"
+import * as Cli from "./cli.ts"
 import * as Interruption from "./interruption.ts"
 
 // Treat a closed terminal or pipe like SIGTERM. The command then shuts down normally, so `dev` stops its processes.

@@ -3,6 +3,7 @@ import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, identity } from "effect"
+import { runCluster } from "../support/runCluster.ts"
 import * as Accounts from "./accounts.ts"
 
 const names = Array.from({ length: 12 }, (_, index) => `account-${index}`)
@@ -66,7 +67,7 @@ it("an acknowledged payment survives a partition and a crash", () => {
   const pay = Effect.flatMap(ada, (ada) => Effect.timeout(ada.Pay({ amount: 10 }), "20 seconds"))
   const balance = Effect.flatMap(ada, (ada) => Effect.timeout(ada.Balance(), "30 seconds"))
   const options = { nodes: 2, layer: Accounts.layer, shardingConfig: { shardsPerGroup: 12 } }
-  const exit = ClusterTest.run(options, (sim) =>
+  const exit = runCluster(options, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
       yield* sim.on("n0", pay)

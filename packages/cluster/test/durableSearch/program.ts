@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
+import { durationOf } from "../../../testkit/src/internal/faults/faultExtent.ts"
 import * as ClusterTest from "../../src/ClusterTest.ts"
 import * as DurableEntity from "../../src/DurableEntity.ts"
 import { EntityStore } from "../../src/EntityStore.ts"
@@ -74,7 +75,7 @@ const deathsBy = ({ _tag }: Fault.Fault) => {
 /** Whether two runners can have died during a call. A runner needs some seconds to return, and a deploy has no known end. */
 const mayBeFatal = (faults: Fault.Schedule, { end, start }: Pick<History.Answer, "end" | "start">) =>
   faults
-    .filter((fault) => end > fault.at && start < fault.at + (Fault.durationOf(fault) || Infinity) + 5000)
+    .filter((fault) => end > fault.at && start < fault.at + (durationOf(fault) || Infinity) + 5000)
     .reduce((sum, fault) => sum + deathsBy(fault), 0) >= 2
 
 /** Acts as a browser: if its process ends, it resumes at another one. It also reconnects every few seconds. */

@@ -12,7 +12,7 @@ import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError, InvalidOption } from "../internal/errors.ts"
-import { decode, duration, integer, toConfig } from "../internal/optionSchema.ts"
+import { decode, duration, integer } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
 import { makeStrategy } from "./internal/strategies/directMail.ts"
 import { Strategy } from "./Strategy.ts"
@@ -56,11 +56,3 @@ export const make = (options: Options = {}): Effect.Effect<Strategy, GossipError
  */
 export const layer = (options: Options = {}): Layer.Layer<Strategy, GossipError<InvalidOption>> =>
   layerPart(Strategy, "DirectMail", make(options))
-
-/**
- * Reads the options from `Config`, using the option names as keys.
- *
- * @category config
- * @since 0.1.0
- */
-export const config = toConfig(Options.fields)

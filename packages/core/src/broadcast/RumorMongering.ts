@@ -37,16 +37,7 @@ import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError, InvalidOption } from "../internal/errors.ts"
-import {
-  boolean,
-  decode,
-  duration,
-  integer,
-  literals,
-  number,
-  toConfig,
-  withDefault
-} from "../internal/optionSchema.ts"
+import { boolean, decode, duration, integer, literals, number, withDefault } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
 import { makeStrategy } from "./internal/strategies/rumorMongering.ts"
 import { Strategy } from "./Strategy.ts"
@@ -123,11 +114,3 @@ export const make = (options: Options = {}): Effect.Effect<Strategy, GossipError
  */
 export const layer = (options: Options = {}): Layer.Layer<Strategy, GossipError<InvalidOption>> =>
   layerPart(Strategy, "RumorMongering", make(options))
-
-/**
- * Reads the options from `Config`, using the option names as keys.
- *
- * @category config
- * @since 0.1.0
- */
-export const config = toConfig(Options.fields)

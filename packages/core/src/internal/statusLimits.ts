@@ -21,14 +21,31 @@ export const isShallow = (value: unknown, levels = 32): boolean => {
   return levels > 0 && Object.values(value).every((field) => isShallow(field, levels - 1))
 }
 
+/** The maximum number of rows in each list of a document. */
+export const maxRows = {
+  notReady: 64,
+  problems: 64,
+  members: 2048,
+  connections: 256,
+  topics: 256,
+  collections: 256,
+  leases: 256,
+  shards: 64,
+  entities: 256,
+  stalls: 64,
+  events: 256,
+  propagation: 256
+} as const
+
+export type ListName = keyof typeof maxRows
+
 /** Shortens the long lists of a document, and counts the missing rows in `omitted`. */
-export const limitRows = <Name extends string, A extends Record<Name, ReadonlyArray<unknown>>>(
-  document: A & { readonly omitted?: { readonly [name: string]: number } },
-  maxRows: Record<Name, number>
+export const limitRows = <A extends Record<ListName, ReadonlyArray<unknown>>>(
+  document: A & { readonly omitted?: { readonly [name: string]: number } }
 ): A => {
   const kept = { ...document }
   for (const [name, max] of Object.entries<number>(maxRows)) {
-    const rows = document[name as Name]
+    const rows = document[name as ListName]
     if (rows.length <= max) continue
     Object.assign(kept, { [name]: rows.slice(0, max), omitted: { ...kept.omitted, [name]: rows.length - max } })
   }

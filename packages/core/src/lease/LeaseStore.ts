@@ -12,11 +12,9 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
-import type { Address } from "../Address.ts"
 import { layerPart } from "../internal/parts.ts"
 import type { LeaseError, LeaseStoreFailed } from "./errors.ts"
 import { maxRecordSize } from "./internal/store/leaseTable.ts"
-import { decodeSession } from "./internal/store/sessionRecord.ts"
 
 /**
  * Maximum size of a value, in bytes of UTF-8. A value of this size fits into the annotations of a Kubernetes object.
@@ -104,31 +102,3 @@ export const makeMemory: Effect.Effect<LeaseStore["Service"]> = Effect.sync(() =
  * @since 0.1.0
  */
 export const layerMemory: Layer.Layer<LeaseStore> = layerPart(LeaseStore, "LeaseStore", makeMemory)
-
-/**
- * A process that runs `Lease.layer`.
- *
- * @category models
- * @since 0.1.0
- */
-export interface Session {
-  /** The name of the node. */
-  readonly node: string
-  /** The address that the node advertises. */
-  readonly address: Address
-}
-
-/**
- * Lists the processes that use the store. A crashed process stays in the list until another one ends its session.
- *
- * @category accessors
- * @since 0.1.0
- */
-export const sessions: Effect.Effect<ReadonlyArray<Session>, LeaseError<LeaseStoreFailed>, LeaseStore> = LeaseStore.use(
-  (store) =>
-    Effect.map(
-      store.list,
-      (entries) =>
-        entries.flatMap((entry) => decodeSession(entry) ?? []).map(({ address, node }) => ({ node, address }))
-    )
-)

@@ -3,49 +3,30 @@
  *
  * @since 0.1.0
  */
-import * as Bytes from "effect/Bytes"
-import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
-import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
-import * as Option from "effect/Option"
+import type * as Effect from "effect/Effect"
+import type * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
-import * as Stream from "effect/Stream"
-import { type Address, fromStringOption } from "../Address.ts"
-import { typeOf } from "../internal/absence.ts"
-import { codecOf } from "../internal/codec.ts"
+import type * as Stream from "effect/Stream"
+import type { Address } from "../Address.ts"
 import type { Broken, Ended, GaveUp, GossipError } from "../internal/errors.ts"
-import { maxMetadataSize } from "../internal/fields.ts"
-import { wireVersion } from "../internal/formatVersion.ts"
-import { Listeners } from "../internal/listeners.ts"
-import { monotonicMillis } from "../internal/monotonicTime.ts"
-import { secretBytes } from "../internal/secretBytes.ts"
-import { Subscriptions } from "../internal/subscription.ts"
 import type { DirectoryProtocol } from "../node/directory.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import type { Kernel } from "../node/kernel.ts"
 import {
-  fail,
-  InvalidSeed,
-  MemberIsLive,
+  type InvalidSeed,
+  type MemberIsLive,
   type MembershipError,
-  MetadataTooLarge,
-  NoSeedAnswered,
-  NoSeeds,
-  UnknownMember
+  type MetadataTooLarge,
+  type NoSeedAnswered,
+  type NoSeeds,
+  type UnknownMember
 } from "./errors.ts"
 import type { MembershipMachine, NodeOptions } from "./internal/baseMachine.ts"
-import { Message as BusMessage } from "./internal/bus/messages.ts"
-import { EventBuffer } from "./internal/events/eventBuffer.ts"
 import type { MembershipEvent } from "./internal/events/membershipEvent.ts"
-import { MembersStatus } from "./internal/events/membersStatus.ts"
-import type { SeedFailure } from "./internal/joining/joining.ts"
 import type { Message } from "./internal/protocol.ts"
-import type { ForgetResult } from "./internal/table/forgetting.ts"
 import type { Member } from "./internal/table/member.ts"
-import { packSections, type Sections, zoneSection } from "./internal/table/metadataSections.ts"
-import * as MembershipMetrics from "./metrics.ts"
 
+export { MembershipEvent } from "./internal/events/membershipEvent.ts"
 export {
   /**
    * Whether a member is alive or suspected.
@@ -57,8 +38,6 @@ export {
   Member,
   Status
 } from "./internal/table/member.ts"
-import { discoverySeed } from "./seedNames.ts"
-export { MembershipEvent } from "./internal/events/membershipEvent.ts"
 
 // -----------------------------------------------------------------------------
 // service
@@ -230,209 +209,6 @@ export class MembershipProtocol extends Context.Service<
 // -----------------------------------------------------------------------------
 // layers
 // -----------------------------------------------------------------------------
-
-/**
- * Options that the node passes to its `Membership` service.
- *
- * @category options
- * @since 0.1.0
- */
-export interface Options {
-  readonly seeds: ReadonlyArray<Address>
-  /** The initial content of each metadata section. */
-  readonly metadata: { readonly [section: string]: Uint8Array }
-}
-
-/** Maximum number of events that wait for a slow subscriber. */
-const changesCapacity = 1024
-
-const eventOf = { Alive: "Joined", Suspect: "Suspected", Dead: "Died", Left: "Left" } as const
-
-/** Returns one event for each member, which describes its current status. A new subscriber gets these first. */
-const present = (members: ReadonlyArray<Member>): Array<MembershipEvent> =>
-  members.map((member) => ({ _tag: eventOf[member.status], member }))
-
-const make = Effect.fnUntraced(function*(options: Options) {
-  const node = yield* Kernel
-  const protocol = yield* MembershipProtocol
-  const { failure } = node
-  const changes = new Subscriptions<MembershipEvent>()
-  const limit = metadataLimit(node)
-  let sections: Sections = new Map()
-  const pack = (sections: Sections) => packSections(sections, node.members.zone)
-  const setSection = (section: string, content: Uint8Array | undefined) =>
-    Effect.suspend(() => {
-      if (section === zoneSection) return Effect.die(`the section ${section} is reserved. Use the option zone`)
-      const changed = new Map(sections)
-      if (content === undefined) changed.delete(section)
-      else changed.set(section, content.slice())
-      const size = pack(changed).length
-      if (size > limit) return fail(new MetadataTooLarge({ section, size, limit }))
-      sections = changed
-      return Effect.void
-    })
-  for (const [section, content] of Object.entries(options.metadata)) yield* setSection(section, content)
-
-  const clock = yield* Clock.Clock
-  const membersStatus = new MembersStatus(node, () => monotonicMillis(clock), clock.currentTimeMillisUnsafe())
-  const onEvent = (event: MembershipEvent) => {
-    changes.publish(event)
-    membersStatus.onEvent(event)
-    if (event._tag === "Conflict" || event.member.id === node.id) return
-    const { address, id, incarnation, status, zone } = event.member
-    // for other protocols, a suspect is still alive
-    const directoryStatus = status === "Suspect" ? "Alive" : status
-    node.directory.update({
-      id,
-      address,
-      ...zone && { zone },
-      incarnation,
-      status: event._tag === "Reaped" ? "Forgotten" : directoryStatus,
-      ...(status === "Suspect" ? { isSuspect: true } : undefined)
-    })
-  }
-  const secret = String.fromCharCode(...yield* secretBytes(16))
-  const { machine, run: command } = yield* node.directory.attach(
-    protocol({ ...options, metadata: pack(sections), onEvent, secret, failure }),
-    {
-      onRestart: (before, now) => {
-        for (const event of difference(before.members(), now.members())) onEvent(event)
-      }
-    }
-  )
-
-  for (const status of ["Alive", "Suspect", "Dead", "Left"] as const) {
-    node.gauge(
-      MembershipMetrics.members,
-      { status },
-      () => machine().members().filter((member) => member.status === status).length
-    )
-  }
-  if (machine().localHealth !== undefined) {
-    node.gauge(MembershipMetrics.localHealth, {}, () => machine().localHealth ?? 0)
-  }
-
-  const settings = { seeds: options.seeds.filter((seed) => seed !== discoverySeed).join(", ") || "none" }
-  yield* node.status.add(Effect.sync(() => ({ settings, ...membersStatus.describe(machine().members()) })))
-  yield* node.status.addProblems(typeOf("MemberDied"), () => membersStatus.deaths())
-  yield* node.status.addProblems(typeOf("LongSuspicion"), () => membersStatus.longSuspicions(machine().members()))
-  yield* changes.endWith(failure)
-
-  const allChanges = changes.stream(
-    () => new EventBuffer(changesCapacity, present(machine().members())),
-    Effect.succeed
-  )
-  const listeners = new Listeners(node.id, "the membership")
-
-  return Membership.of({
-    self: Effect.sync(() => machine().self),
-    members: Effect.sync(() => machine().members()),
-    hasJoined: Effect.sync(() => machine().hasJoined),
-    get: (id) => Effect.sync(() => Option.fromUndefinedOr(machine().member(id))),
-    getUnsafe: (id) => machine().member(id),
-    changes: allChanges,
-    listen: (handler) => listeners.start(allChanges, handler, ({ _tag }) => ({ event: _tag })),
-    failure,
-    leave: Effect.withSpan(command<void>((machine, complete) => machine.leave(complete)), "Membership.leave"),
-    join: Effect.fn("Membership.join")(function*(seeds) {
-      if (seeds.length === 0) return yield* fail(new NoSeeds())
-      const addresses: Array<Address> = []
-      for (const seed of seeds) {
-        const address = fromStringOption(seed)
-        if (Option.isNone(address)) return yield* fail(new InvalidSeed({ seed }))
-        addresses.push(address.value)
-      }
-      const failures = yield* command<ReadonlyArray<SeedFailure>>((machine, complete) =>
-        machine.join(addresses, complete)
-      )
-      if (failures.length > 0) return yield* fail(new NoSeedAnswered({ failures }))
-    }),
-    forget: Effect.fn("Membership.forget")(function*(id) {
-      const result = yield* command<ForgetResult>((machine, complete) => complete(machine.forget(id)))
-      if (result._tag === "Live") return yield* fail(new MemberIsLive({ id, address: result.address }))
-      if (result._tag === "Unknown") return yield* fail(new UnknownMember({ id }))
-      // Wait until the update about the removal has been sent, because the process may exit immediately afterwards.
-      yield* node.directory.sent
-    }),
-    probe: Effect.fn("Membership.probe")(function*(id) {
-      const hasAnswered = yield* command<boolean | undefined>((machine, complete) => {
-        if (!machine.probeNow(id, complete)) complete(undefined)
-      })
-      return hasAnswered ?? (yield* fail(new UnknownMember({ id })))
-    }),
-    awaitMembers: (count) =>
-      allChanges.pipe(
-        // Count the members once for each batch of events, and not for each event, because the first batch has an event
-        // for each departed member.
-        Stream.chunks,
-        Stream.filter(() => machine().members().filter((member) => member.status === "Alive").length >= count),
-        Stream.runHead,
-        // the stream ends early only if the node ends
-        Effect.flatMap((event) => Option.isSome(event) ? Effect.void : failure)
-      ),
-    contactFormerMembers: (members) =>
-      command<void>((machine, complete) => complete(machine.contactFormerMembers(members))),
-    setMetadata: Effect.fn("Membership.setMetadata")(function*(section, content) {
-      yield* setSection(section, content)
-      // Read `sections` only when the command runs. Another call may change them while this command waits, and an older
-      // copy would undo that change.
-      yield* command<void>((machine, complete) => complete(machine.setMetadata(pack(sections))))
-    }),
-    maxMetadataSize: limit
-  })
-})
-
-// Returns the maximum size of metadata. Each message with metadata must fit into a datagram, and the largest such
-// message is the pong of `ClusterBus`.
-const metadataLimit = (node: Kernel): number => {
-  const self = {
-    _tag: "Alive",
-    id: node.id,
-    address: node.address,
-    incarnation: 0xffff_ffff_ffff,
-    protocolVersion: wireVersion.written,
-    metadata: new Uint8Array(maxMetadataSize),
-    votes: false
-  } as const
-  const largest = codecOf(BusMessage).encode({
-    _tag: "BusPong",
-    self,
-    nonce: 0xffff_ffff,
-    sections: [],
-    uptime: 0xffff_ffff
-  })
-  return Math.max(0, Math.min(maxMetadataSize, node.directory.maxMessageSize - (largest.length - maxMetadataSize)))
-}
-
-/**
- * Returns the events that turn one list of members into another. They are published after a restart of the protocol.
- */
-const difference = (before: ReadonlyArray<Member>, now: ReadonlyArray<Member>): Array<MembershipEvent> => {
-  const former = new Map(before.map((member) => [member.id, member]))
-  const events: Array<MembershipEvent> = []
-  for (const member of now) {
-    const known = former.get(member.id)
-    former.delete(member.id)
-    if (known === undefined || known.status !== member.status || known.address !== member.address) {
-      events.push({ _tag: eventOf[member.status], member })
-    } else if (!Bytes.Equivalence(known.metadata, member.metadata)) {
-      events.push({ _tag: "Updated", member })
-    }
-  }
-  for (const member of former.values()) events.push({ _tag: "Reaped", member })
-  return events
-}
-
-/**
- * Runs the membership protocol in the node. `Gossip.layer` includes this layer.
- *
- * @category layers
- * @since 0.1.0
- */
-export const layer = (
-  options: Options
-): Layer.Layer<Membership, MembershipError<MetadataTooLarge>, LocalNode | MembershipProtocol> =>
-  Layer.effect(Membership, make(options))
 
 export {
   InvalidMetadata,

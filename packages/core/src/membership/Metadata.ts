@@ -17,7 +17,6 @@
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Base64 from "effect/encoding/Base64"
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
@@ -27,6 +26,7 @@ import { binary } from "../internal/binary.ts"
 import type { Broken, Ended, GossipError } from "../internal/errors.ts"
 import { fail, InvalidMetadata, MembershipError, type MetadataTooLarge } from "./errors.ts"
 import { unpackSections } from "./internal/table/metadataSections.ts"
+import { schemas } from "./memberMetadata.ts"
 import { type Member, Membership } from "./Membership.ts"
 
 /**
@@ -88,43 +88,6 @@ export interface Definition<Self, Id extends string, S extends Schema.Codec<unkn
     value: S["Type"]
   ) => Layer.Layer<Self, MembershipError<InvalidMetadata | MetadataTooLarge> | GossipError<Ended | Broken>, Membership>
 }
-
-/**
- * The schemas of the sections, for {@link toJson}. Each `Metadata.Service` layer registers its schema here.
- */
-const schemas = new WeakMap<Membership["Service"], Map<string, Schema.Codec<unknown, unknown>>>()
-
-/**
- * Returns the content of each section of a member's metadata, or `None` if the bytes are malformed. Do not change the
- * bytes.
- *
- * @category getters
- * @since 0.1.0
- */
-export const sections = (member: Member): Option.Option<ReadonlyMap<string, Uint8Array>> =>
-  Option.fromUndefinedOr(unpackSections(member.metadata))
-
-/**
- * Returns the metadata of a member as JSON, by section. A section is shown as base64 if no `Metadata.Service` layer on
- * this node can decode it.
- *
- * @category getters
- * @since 0.1.0
- */
-export const toJson = (
-  membership: Membership["Service"],
-  member: Member
-): { readonly [section: string]: Schema.Json } =>
-  Object.fromEntries(
-    Array.from(unpackSections(member.metadata) ?? [], ([id, content]) => {
-      const schema = schemas.get(membership)?.get(id)
-      const json = schema === undefined ? Option.none() : Option.flatMap(
-        Result.getSuccess(binary(schema).decode(content)),
-        Schema.encodeOption(Schema.toCodecJson(schema))
-      )
-      return [id, Option.getOrElse(json, () => Base64.encode(content))]
-    })
-  )
 
 /**
  * Defines typed metadata. Each service owns one section of a member's metadata, and its id is the name of the section.

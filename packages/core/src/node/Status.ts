@@ -17,6 +17,7 @@
  * )
  * ```
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Context from "effect/Context"
@@ -26,7 +27,7 @@ import type * as Scope from "effect/Scope"
 import { isShallow } from "../internal/statusLimits.ts"
 import type { Document, Event, Problem } from "./internal/statusDocument.ts"
 
-export { Document, Event, maxRows, Problem, Propagation } from "./internal/statusDocument.ts"
+export { Document, Event, Problem, Propagation } from "./internal/statusDocument.ts"
 
 /**
  * The fields that one feature contributes to the status document, for example `{ topics: [...] }`. To build the

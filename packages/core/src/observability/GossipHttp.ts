@@ -38,6 +38,7 @@
  * `/metrics` is open, because many scrapers cannot send a token. It shows the names of nodes, topics and collections, and
  * the metrics of your application. Serve it on a port that only your infrastructure can reach.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Effect from "effect/Effect"
@@ -51,8 +52,8 @@ import type { UseGossipProvideNode } from "../internal/application.ts"
 import type { GossipError, InvalidOption } from "../internal/errors.ts"
 import { decode, withDefault } from "../internal/optionSchema.ts"
 import { Lifecycle } from "../lifecycle/Lifecycle.ts"
+import * as MemberMetadata from "../membership/memberMetadata.ts"
 import { Member, Membership } from "../membership/Membership.ts"
-import * as Metadata from "../membership/Metadata.ts"
 import { Status } from "../node/Status.ts"
 import { type GuardOptions, makeGuard } from "./internal/httpGuard.ts"
 import { Overview } from "./Overview.ts"
@@ -130,7 +131,8 @@ export const layer = (
     // is shown as Base64.
     const members = Effect.flatMap(
       membership.members,
-      (members) => membersJson(members.map((member) => ({ ...member, metadata: Metadata.toJson(membership, member) })))
+      (members) =>
+        membersJson(members.map((member) => ({ ...member, metadata: MemberMetadata.toJson(membership, member) })))
     )
 
     const live = Effect.sync(() => status(problem === undefined, problem ?? "live"))

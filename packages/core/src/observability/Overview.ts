@@ -2,6 +2,7 @@
  * The status of the cluster: the `Status` of each member, and the problems that their comparison shows. The command
  * `effect-gossip` and the dashboard show it.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Context from "effect/Context"
@@ -136,7 +137,7 @@ export const compare = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Si
  * honest node does not change.
  */
 const limitForeign = (document: Status.Document): Status.Document => {
-  const kept = limitRows(document, Status.maxRows)
+  const kept = limitRows(document)
   return {
     ...kept,
     problems: clip(kept.problems),

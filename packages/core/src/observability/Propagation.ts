@@ -32,6 +32,7 @@
  * difference. Jitter has the same effect, so one result can be wrong by more than 20%. The percentiles cover only the
  * members that have confirmed the canary.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Context from "effect/Context"

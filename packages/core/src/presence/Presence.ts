@@ -51,6 +51,7 @@
  * immediately. During a partition, each side sees only the entries of its own members. Several nodes can publish the
  * same key, so presence is not a lock.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Context from "effect/Context"
@@ -279,13 +280,8 @@ export interface Presence<K, V, G = never> {
 
 const kibibyte = 1024
 
-/**
- * Limits of a presence service. All nodes should have the same limits.
- *
- * @category models
- * @since 0.1.0
- */
-export const Settings = Schema.Struct({
+/** Limits of a presence service. All nodes should have the same limits. */
+const Settings = Schema.Struct({
   /** Maximum size of an encoded key, 1 B to 64 KiB. Default: 1 KiB. */
   maxKeySize: integer(kibibyte, { minimum: 1, maximum: 64 * kibibyte }),
   /** Maximum size of an encoded value, 1 B to 256 KiB. Default: 16 KiB. */

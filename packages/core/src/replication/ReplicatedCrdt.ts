@@ -214,13 +214,8 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
   ) => Stream.Stream<Progress, ReplicationError<CollectionClosed> | GossipError<Ended>>
 }
 
-/**
- * Limits of a replicated data type. All nodes should have the same limits.
- *
- * @category models
- * @since 0.1.0
- */
-export const Settings = Schema.Struct({
+/** Limits of a replicated data type. All nodes should have the same limits. */
+const Settings = Schema.Struct({
   /**
    * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
    * has arrived so far. `Readiness` waits in both cases.

@@ -324,13 +324,8 @@ const lifetimeBounds = { minimum: "1 millis", maximum: "3650 days", orInfinity: 
 /** The backlog of a slow subscriber can exceed the size of the map by this number of changed keys. */
 const changesCapacity = 1024
 
-/**
- * Limits and defaults of a map. All nodes should have the same settings.
- *
- * @category models
- * @since 0.1.0
- */
-export const Settings = Schema.Struct({
+/** Limits and defaults of a map. All nodes should have the same settings. */
+const Settings = Schema.Struct({
   /**
    * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
    * has arrived so far. `Readiness` waits in both cases.

@@ -16,26 +16,11 @@
  * @since 0.1.0
  */
 import * as Context from "effect/Context"
-import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
-import type { Broadcast } from "../broadcast/Broadcast.ts"
-import { defaultsOf, toConfig } from "../internal/optionSchema.ts"
-import type { Lifecycle } from "../lifecycle/Lifecycle.ts"
-import type { Membership } from "../membership/Membership.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
-import type { Readiness } from "../node/Readiness.ts"
-import * as Replica from "./internal/replica.ts"
-import { Options, type Settings } from "./internal/settings.ts"
+import { toConfig } from "../internal/optionSchema.ts"
+import type * as Replica from "./internal/replica.ts"
+import { Options } from "./internal/settings.ts"
 
-export { Options, type Settings } from "./internal/settings.ts"
-
-/**
- * The default settings.
- *
- * @category options
- * @since 0.1.0
- */
-export const defaults: Settings = defaultsOf(Options)
+export { Options } from "./internal/settings.ts"
 
 /**
  * Reads {@link Options} from `Config`, using the option names as keys. The options of `antiEntropy` are nested.
@@ -66,17 +51,6 @@ export interface Collections {
 export class Replication
   extends Context.Service<Replication, Collections>()("@effect-gossip/core/replication/Replication")
 {}
-
-/**
- * Runs the replication of a node. It uses a provided `ReplicaStore` and `PeerSelection`. `Gossip.layer` includes it.
- *
- * @category layers
- * @since 0.1.0
- */
-export const layer = (
-  settings: Settings
-): Layer.Layer<Replication, never, LocalNode | Membership | Broadcast | Lifecycle | Readiness> =>
-  Layer.effect(Replication, Effect.all({ replica: Replica.make(settings) }))
 
 export {
   CollectionClosed,

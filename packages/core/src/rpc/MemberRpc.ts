@@ -47,6 +47,7 @@
  * Any member of the cluster can call all served RPCs. A handler gets the name of the calling member from
  * {@link caller}.
  *
+ * @stability unstable
  * @since 0.1.0
  */
 import * as Cause from "effect/Cause"
@@ -96,21 +97,12 @@ const defaultEndpoint = "rpc"
 // -----------------------------------------------------------------------------
 
 /**
- * The header that contains the name of the calling member. The server sets this header, and ignores the value that the
- * client has sent.
- *
- * @category headers
- * @since 0.1.0
- */
-export const callerHeader = ServerProtocol.callerHeader
-
-/**
  * Returns the name of the member that has called a handler. `headers` is a field of the handler's second argument.
  *
  * @category headers
  * @since 0.1.0
  */
-export const caller = (headers: Headers.Headers): string => headers[callerHeader] ?? ""
+export const caller = (headers: Headers.Headers): string => headers[ServerProtocol.callerHeader] ?? ""
 
 // -----------------------------------------------------------------------------
 // protocols

@@ -48,7 +48,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { type Broadcast, fireAndForgetPrefix } from "../broadcast/Broadcast.ts"
+import type { Broadcast } from "../broadcast/Broadcast.ts"
 import {
   type BroadcastError,
   fail,
@@ -57,6 +57,7 @@ import {
   type PublishQueueFull,
   type TopicTaken
 } from "../broadcast/errors.ts"
+import { fireAndForgetPrefix } from "../broadcast/fireAndForget.ts"
 import { isFireAndForget, TopicName } from "../broadcast/protocol.ts"
 import { type Rumor, Strategy } from "../broadcast/Strategy.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"

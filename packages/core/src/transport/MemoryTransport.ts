@@ -171,13 +171,8 @@ export class MemoryNetwork extends Context.Service<MemoryNetwork, {
 // constructors
 // -----------------------------------------------------------------------------
 
-/**
- * A network without delay or loss.
- *
- * @category constructors
- * @since 0.1.0
- */
-export const idealNetwork: NetworkModel = {
+/** A network without delay or loss. */
+const idealNetwork: NetworkModel = {
   datagram: (packet, to, deliver) => {
     deliver(packet, to)
   },

@@ -285,7 +285,6 @@ export {
   AddressNotAvailable,
   type BindError,
   Closed,
-  fail,
   NotAuthenticated,
   type NotBound,
   type NotConnected,

@@ -360,7 +360,6 @@ describe("the option broadcast", () => {
           [{ retention: "1 hour" }, "dedupWindow"],
           [{ dedupWindow: "30 seconds" }, "dedupWindow"],
           [{ maxRumors: 0 }, "maxRumors"],
-          [{ maxSeen: 4000 }, "maxSeen"],
           [{ maxPayloadSize: 64 * 1024 * 1024 }, "maxBytes"],
           [{ maxPayloadSize: 0 }, "maxPayloadSize"],
           [{ antiEntropy: { mode: "both" as never } }, "antiEntropy.mode"],

@@ -1,5 +1,4 @@
 import { assert, describe, it } from "@effect/vitest"
-import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as RumorMongering from "../../src/broadcast/RumorMongering.ts"
@@ -45,20 +44,5 @@ describe("RumorMongering", () => {
       }
       const given = yield* Effect.provide(Strategy, RumorMongering.layer({ roundInterval: "1 second" }))
       assert.strictEqual(given.roundInterval, 1000)
-    }))
-
-  it.effect("reads its options from Config", () =>
-    Effect.gen(function*() {
-      const read = (env: Record<string, string>) =>
-        RumorMongering.config.pipe(
-          Effect.provideService(ConfigProvider.ConfigProvider, ConfigProvider.fromUnknown(env))
-        )
-      assert.strictEqual((yield* read({})).connectionLimit, Infinity)
-      const some = yield* read({ mode: "pull", stop: "coin", k: "3", connectionLimit: "2", eager: "false" })
-      assert.strictEqual(some.mode, "pull")
-      assert.deepStrictEqual([some.stop, some.k], ["coin", 3])
-      assert.strictEqual(some.connectionLimit, 2)
-      assert.isFalse(some.eager)
-      assert.strictEqual((yield* Effect.flip(read({ mode: "shout" })))._tag, "ConfigError")
     }))
 })

@@ -136,7 +136,7 @@ it("only warns of a rival after its first minute", () => {
 })
 
 it("tells two stores apart if the application gives `Random` a seed", () => {
-  const seeded = Layer.effect(Lease.Lease, Random.withSeed(Lease.make(), "fixed"))
+  const seeded = Layer.effectContext(Random.withSeed(Layer.build(Lease.layer()), "fixed"))
   Simulation.runUnsafe(
     { nodes: 2, layer: Layer.provide(seeded, LeaseStore.layerMemory) },
     (sim) =>

@@ -11,6 +11,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
 import * as Option from "effect/Option"
+import { decodeSession } from "../../src/lease/internal/store/sessionRecord.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease>
 type Store = LeaseStore.LeaseStore["Service"]
@@ -69,7 +70,8 @@ describe("leases in a store", () => {
         yield* sim.stop(name)
         assert.isBelow(yield* timeToGet(sim, "m0"), 50)
       }
-      assert.deepStrictEqual((yield* sim.on("m0", LeaseStore.sessions)).map(({ node }) => node), ["m0"])
+      const records = yield* sim.on("m0", LeaseStore.LeaseStore.use((store) => store.list))
+      assert.deepStrictEqual(records.flatMap((record) => decodeSession(record)?.node ?? []), ["m0"])
     }))
 
   it("keeps a lease through a pause or an outage of 1.5 s", () =>

@@ -19,6 +19,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import * as MemberMetadata from "../../src/membership/memberMetadata.ts"
 
 type Sim = Simulation.Simulation
 
@@ -391,7 +392,7 @@ describe("Membership", () => {
       assert.isAtMost(events.length, 1024)
       const last = events.at(-1)!
       assert(last._tag === "Updated")
-      assert.deepStrictEqual(Metadata.sections(last.member), Option.some(new Map([["a", metadataOf(updates)]])))
+      assert.deepStrictEqual(MemberMetadata.sections(last.member), Option.some(new Map([["a", metadataOf(updates)]])))
     }))
 
   behaviour(

@@ -9,6 +9,7 @@ import * as Address from "../../src/Address.ts"
 import * as Gossip from "../../src/Gossip.ts"
 import type { Member } from "../../src/membership/internal/table/member.ts"
 import { packSections, unpackSections, zoneOf } from "../../src/membership/internal/table/metadataSections.ts"
+import * as MemberMetadata from "../../src/membership/memberMetadata.ts"
 import { Membership } from "../../src/membership/Membership.ts"
 import * as Metadata from "../../src/membership/Metadata.ts"
 import * as Swim from "../../src/membership/Swim.ts"
@@ -173,7 +174,7 @@ describe("Metadata", () => {
       })
       assert.deepStrictEqual(yield* role.get, Option.some(worker))
       assert.deepStrictEqual(yield* zone.get, Option.some("us"))
-      const sections = Option.getOrThrow(Metadata.sections(yield* Context.get(context, Membership).self))
+      const sections = Option.getOrThrow(MemberMetadata.sections(yield* Context.get(context, Membership).self))
       assert.deepStrictEqual(sections.get("other"), Uint8Array.of(1))
     }))
 

@@ -12,6 +12,7 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import { suspicionTimeout } from "../../src/membership/internal/detection/suspicion.ts"
 import { spreadTime } from "../../src/membership/internal/spreading/updateGossip.ts"
+import * as DetectorInvariants from "../support/detectorInvariants.ts"
 import type * as MembershipSuite from "./suite/MembershipSuite.ts"
 
 /** Options for testing a protocol with a given cluster size. */
@@ -113,7 +114,7 @@ export const searchOf = (
     protocol,
     title: `${nodes} nodes with ${name}`,
     faults: options.minorityDeclaresDeath === false ? { ...faults, stayDown: false } : faults,
-    invariants: [...Invariant.membership({ within }), Invariant.bystanders({ within })],
+    invariants: [...Invariant.membership({ within }), DetectorInvariants.bystanders({ within })],
     // check less often in a large cluster, because a check compares every pair of nodes
     checkEvery: Math.max(200, 10 * nodes)
   }

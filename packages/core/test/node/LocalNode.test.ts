@@ -3,7 +3,6 @@ import type { Message, Tag } from "@effect-gossip/core/internal/testing"
 import type { Sender } from "@effect-gossip/core/node/Protocol"
 import * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
 import { Transport } from "@effect-gossip/core/transport/Transport"
-import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -19,6 +18,7 @@ import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Tracer from "effect/Tracer"
+import { peer as makePeer } from "../../../testkit/src/internal/transportSuite/peer.ts"
 import { recordHeader, RecordType } from "../../src/node/internal/link/records.ts"
 import * as Node from "../../src/node/internal/node.ts"
 import type { KernelContext, KernelMachine, KernelProtocol } from "../../src/node/kernel.ts"
@@ -131,7 +131,7 @@ const setup = Effect.fnUntraced(function*(
   wrap: (transport: Transport["Service"]) => Transport["Service"] = (transport) => transport
 ) {
   const open = yield* network
-  const remote = TransportSuite.peer(yield* open(peer))
+  const remote = makePeer(yield* open(peer))
   const received: Array<Message> = []
   const receiver = yield* remote.datagrams
   yield* Effect.forkScoped(Effect.forever(Effect.map(receiver.pull, (packets) => {
@@ -764,7 +764,7 @@ describe("LocalNode", () => {
   it.effect("receives datagrams as soon as it is created", () =>
     Effect.gen(function*() {
       const open = yield* network
-      const remote = TransportSuite.peer(yield* open(peer))
+      const remote = makePeer(yield* open(peer))
       const node = yield* Node.make({ id: "a", cluster: "default", ...Node.defaults }).pipe(
         Effect.provideService(Transport, yield* open(here))
       )

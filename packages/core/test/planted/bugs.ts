@@ -15,6 +15,7 @@ import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as MembershipInvariants from "../../../testkit/src/internal/invariants/membershipInvariants.ts"
 import { DuplicateFilter } from "../../src/internal/duplicateFilter.ts"
 import type { GossipError } from "../../src/internal/errors.ts"
 import { Fingerprint } from "../../src/internal/hash.ts"
@@ -31,6 +32,7 @@ import { keyOf, MemberTable } from "../../src/membership/internal/table/memberTa
 import { Refutation } from "../../src/membership/internal/table/refutation.ts"
 import { UpdateRules } from "../../src/membership/internal/table/updateRules.ts"
 import { Link } from "../../src/node/internal/link/link.ts"
+import * as DetectorInvariants from "../support/detectorInvariants.ts"
 import { headerSize } from "../support/wire.ts"
 import * as Invariants from "./invariants.ts"
 import * as Plant from "./plant.ts"
@@ -188,7 +190,7 @@ const slowLinks: Search = {
   ...cluster,
   swim: patient,
   faults: slowness,
-  invariants: [Invariant.timeToRefute(2000)],
+  invariants: [DetectorInvariants.timeToRefute(2000)],
   settle: "2 seconds"
 }
 
@@ -198,7 +200,7 @@ const restarts: Search = {
   swim: slowProbes,
   gossip: { seeds: ["n0"] },
   faults: faults(["Crash"], { stayDown: false, moves: false, spare: ["n0"] }),
-  invariants: [Invariant.convergence({ within: "600 millis" })],
+  invariants: [MembershipInvariants.convergence({ within: "600 millis" })],
   checkEvery: "100 millis"
 }
 
@@ -256,7 +258,7 @@ export const bugs: ReadonlyArray<Bug> = [
         const { phase, self } = this.state
         if (phase === "running" && update.incarnation >= self.state.incarnation) this.announceAlive(update.incarnation)
       }),
-    search: { ...whatever, invariants: [Invariant.accuracy({ within: "6 seconds" })] },
+    search: { ...whatever, invariants: [MembershipInvariants.accuracy({ within: "6 seconds" })] },
     violates: "accuracy",
     seeds: 15,
     faults: 1
@@ -315,7 +317,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: fast,
       faults: faults(["Crash", "Pause", "Partition"]),
-      invariants: [Invariant.monotonicUpdates],
+      invariants: [DetectorInvariants.monotonicUpdates],
       settle: "2 seconds"
     },
     violates: "membership updates never go back",
@@ -338,7 +340,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: fast,
       faults: slowness,
-      invariants: [Invariant.incarnations],
+      invariants: [MembershipInvariants.incarnations],
       checkEvery: "20 millis",
       settle: "2 seconds"
     },
@@ -468,7 +470,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: fast,
       faults: faults(["Crash", "Partition"], { maxFaults: 5 }),
-      invariants: [Invariant.monotonicUpdates],
+      invariants: [DetectorInvariants.monotonicUpdates],
       settle: "3 seconds"
     },
     violates: "membership updates never go back",
@@ -490,7 +492,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: patient,
       faults: faults(["Partition"], { spare: ["n3"], from: "2 seconds", longest: "2 seconds" }),
-      invariants: [Invariant.monotonicUpdates],
+      invariants: [DetectorInvariants.monotonicUpdates],
       program: (simulation) => Effect.andThen(simulation.advance("3 seconds"), simulation.stop("n3")),
       settle: "2 seconds"
     },
@@ -506,7 +508,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: { ...fast, deadRetention: "3 seconds" },
       faults: faults(["Crash", "Pause"]),
-      invariants: [Invariant.forgetting(6000)],
+      invariants: [DetectorInvariants.forgetting(6000)],
       settle: "8 seconds"
     },
     violates: "dead members are forgotten",
@@ -559,7 +561,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: slowProbes,
       faults: faults(["Partition"], { longest: "2 seconds" }),
-      invariants: [Invariant.convergence({ within: "12 seconds" })],
+      invariants: [MembershipInvariants.convergence({ within: "12 seconds" })],
       program: (simulation) =>
         Effect.gen(function*() {
           yield* simulation.advance("1500 millis")
@@ -593,7 +595,7 @@ export const bugs: ReadonlyArray<Bug> = [
       // of a few bytes is noticed
       gossip: (_, index) => ({ seeds: ["n0", "n1"], metadata: { a: new Uint8Array(415 + index % 3) } }),
       faults: faults(["Pause", "Crash", "Partition"]),
-      invariants: [Invariant.datagramSize()],
+      invariants: [MembershipInvariants.datagramSize()],
       settle: "2 seconds"
     },
     violates: "no datagram is too large",
@@ -728,7 +730,7 @@ export const bugs: ReadonlyArray<Bug> = [
       hosts: { "gossip.local": ({ node, now, running }) => now < 1000 ? [node] : running },
       gossip: { seeds: ["gossip.local"] },
       faults: faults(["Pause", "Partition"]),
-      invariants: [Invariant.convergence({ within: "6 seconds" })]
+      invariants: [MembershipInvariants.convergence({ within: "6 seconds" })]
     },
     violates: "convergence",
     seeds: 10,

@@ -4,11 +4,11 @@
  */
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
 import type { Member } from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { Simulation } from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import * as MemberMetadata from "../../src/membership/memberMetadata.ts"
 import { decode } from "../support/wire.ts"
 
 /** No node suspects another one. */
@@ -128,7 +128,7 @@ export const metadataIsKept = Invariant.always(
     everyView(
       simulation,
       (member, name) =>
-        Option.getOrUndefined(Metadata.sections(member))?.get(section)?.join() === metadataOf(member.id).join()
+        Option.getOrUndefined(MemberMetadata.sections(member))?.get(section)?.join() === metadataOf(member.id).join()
           ? undefined
           : `${name} sees ${member.id} with metadata of ${member.metadata.length} bytes`
     )

@@ -1,5 +1,4 @@
 import * as ReplicaStoreSuite from "@effect-gossip/testkit/ReplicaStoreSuite"
-import * as SimulatedDisk from "@effect-gossip/testkit/SimulatedDisk"
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
@@ -8,6 +7,7 @@ import { KeyValueStore, layerMemory, make } from "effect/persistence/KeyValueSto
 import * as References from "effect/References"
 import * as Schema from "effect/Schema"
 import * as TestClock from "effect/testing/TestClock"
+import * as Disk from "../../../testkit/src/internal/simulation/disk.ts"
 import { encode as encodeBatch } from "../../src/replication/internal/store/batches.ts"
 import { collectionId, encode, Kind } from "../../src/replication/internal/store/frames.ts"
 import { recover } from "../../src/replication/internal/store/recovery.ts"
@@ -75,7 +75,7 @@ ReplicaStoreSuite.suite("a replica store over the in-memory KeyValueStore", {
 
 ReplicaStoreSuite.suite("a replica store over a slow simulated disk", {
   storage: Effect.gen(function*() {
-    const disk = yield* SimulatedDisk.make()
+    const disk = yield* Disk.make()
     return ReplicaStore.layerKeyValueStore({ prefix: "app/" }).pipe(Layer.provide(disk.layer))
   })
 })
@@ -90,7 +90,7 @@ describe("ReplicaStore", () => {
 
   it.effect("the error of a failed commit names the operation, and later commits succeed", () =>
     Effect.gen(function*() {
-      const disk = yield* SimulatedDisk.make()
+      const disk = yield* Disk.make()
       const layer = ReplicaStore.layerKeyValueStore().pipe(Layer.provide(disk.layer))
       yield* open(layer, (space) =>
         Effect.gen(function*() {
@@ -111,7 +111,7 @@ describe("ReplicaStore", () => {
 
   it.effect("no commit is lost if snapshots cannot be written", () =>
     Effect.gen(function*() {
-      const disk = yield* SimulatedDisk.make()
+      const disk = yield* Disk.make()
       const layer = ReplicaStore.layerKeyValueStore().pipe(Layer.provide(disk.layer))
       yield* open(layer, (space) =>
         Effect.gen(function*() {

@@ -1,8 +1,9 @@
 import { Crdt, Presence, ReplicaStore, ReplicatedCrdt } from "@effect-gossip/core"
 import { Transport } from "@effect-gossip/core/transport/Transport"
-import { Fault, Interceptor, type Simulation } from "@effect-gossip/testkit"
+import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
+import * as Interceptor from "../../../testkit/src/internal/interceptor.ts"
 import { Carts, fill, keyOf, protocols, run, schemas, size } from "../membership/cluster/deploys.ts"
 
 class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}

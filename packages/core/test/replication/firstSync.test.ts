@@ -1,8 +1,9 @@
 import { Crdt, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
 import { Transport } from "@effect-gossip/core/transport/Transport"
-import { Fault, Interceptor } from "@effect-gossip/testkit"
+import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"
+import * as Interceptor from "../../../testkit/src/internal/interceptor.ts"
 import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../membership/cluster/deploys.ts"
 import { breakProtocol } from "./breaking.ts"
 

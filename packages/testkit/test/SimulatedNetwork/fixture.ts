@@ -4,8 +4,8 @@ import type { TransportError } from "@effect-gossip/core/transport/Transport"
 import { it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import { peer, type Receiver } from "../../src/internal/transportSuite/peer.ts"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
-import { peer, type Receiver } from "../../src/TransportSuite.ts"
 import * as VirtualTime from "../../src/VirtualTime.ts"
 
 export { peer }

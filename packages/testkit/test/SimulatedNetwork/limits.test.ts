@@ -1,8 +1,8 @@
 import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
+import { echo, roundTrip } from "../../src/internal/transportSuite/ends.ts"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
-import { echo, roundTrip } from "../../src/TransportSuite.ts"
 import { addressOf, both, cluster, pair } from "./fixture.ts"
 
 /** Returns `size` bytes that start with `first`. */

@@ -27,6 +27,7 @@ import * as ShardResets from "../shards/database/shardResets.ts"
 import * as Deaths from "../shards/deaths.ts"
 import * as Placement from "../shards/placement.ts"
 import * as PromptShutdown from "../shards/promptShutdown.ts"
+import * as StatusService from "../status/service.ts"
 import * as UnownedShards from "../status/unownedShards.ts"
 import * as EntityTypes from "./entityTypes.ts"
 import * as IncomingCalls from "./incomingCalls.ts"
@@ -77,7 +78,7 @@ export const runner = <E, R>(
   health: Layer.Layer<RunnerHealth.RunnerHealth, never, Membership | Runners.Runners> = RunnerHealth.layerNoop
 ) => {
   // this layer also provides a `RunnerStorage`, which observes the calls to the underlying storage
-  const observed = Layer.provideMerge(ClusterStatus.layer, storage)
+  const observed = Layer.provideMerge(StatusService.layer, storage)
   const runners = Layer.provide(OutgoingCalls.layerRunners, Runners.layerRpc)
   const sharding = clientOnly
     // This is the same as `RunnerServer.layerClientOnly`, but with our `runners`.

@@ -5,8 +5,16 @@ import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
-import { ClusterStatus, shardsWithoutOwner } from "../../ClusterStatus.ts"
+import { ClusterStatus } from "../../ClusterStatus.ts"
 import { shardsOf } from "../shards/placement.ts"
+
+/**
+ * Number of shards that no runner hosts, as seen by the node in the attribute `node`. `GossipCluster.layer` updates the
+ * gauge once a second. It is above 0 for a moment whenever shards move.
+ */
+export const shardsWithoutOwner = Metric.gauge("gossip_shards_without_owner", {
+  description: "Shards that no runner hosts"
+})
 
 /** Seconds without an owner after which the node warns. */
 const gracePeriodSeconds = 10

@@ -4,6 +4,7 @@ import { Effect, Exit, Layer } from "effect"
 import type { Sharding } from "effect/cluster/Sharding"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import { EntityStore } from "../../../src/EntityStore.ts"
+import { runCluster, type RunOptions } from "../../support/runCluster.ts"
 import { Box, call, outcome } from "./scripts.ts"
 
 export type Sim = Simulation.Simulation<ClusterTest.Services>
@@ -25,10 +26,10 @@ export interface Cluster {
 export const inCluster = <E, E2>(
   layer: Layer.Layer<never, E2, ClusterTest.Services>,
   program: (cluster: Cluster) => Effect.Effect<void, E>,
-  options?: Partial<Pick<ClusterTest.RunOptions, "nodes" | "shardingConfig">>
+  options?: Partial<Pick<RunOptions, "nodes" | "shardingConfig">>
 ) => {
   const shardingConfig = { shardsPerGroup: 12, ...options?.shardingConfig }
-  const exit = ClusterTest.run(
+  const exit = runCluster(
     { nodes: 3, seed: 0, layer, ...options, shardingConfig },
     (sim) =>
       Effect.gen(function*() {

@@ -9,6 +9,7 @@ import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 import { EntityStore } from "../../../src/EntityStore.ts"
 import * as Metrics from "../../../src/internal/durable/metrics.ts"
+import { runCluster } from "../../support/runCluster.ts"
 
 const Job = Schema.Literals(["secret-quick", "secret-slow", "secret-failing"])
 
@@ -73,7 +74,7 @@ const test = <E>(title: string, body: (sim: Sim, spans: ReadonlyArray<Tracer.Spa
       (tracer) => Tracer.make({ span: (options) => spans[spans.push(tracer.span(options)) - 1]! })
     )
     const layer = Layer.provide(Rooms, Layer.effect(Tracer.Tracer, recording))
-    const exit = ClusterTest.run(
+    const exit = runCluster(
       { nodes: 1, seed: 1, layer, shardingConfig: { shardsPerGroup: 1 } },
       (sim) => Effect.andThen(sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" }), body(sim, spans))
     )

@@ -5,6 +5,7 @@ import { Array, Effect, Exit, Layer, Stream } from "effect"
 import { ClusterSchema, Entity, Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
+import { runCluster } from "../../support/runCluster.ts"
 import type { Sim } from "../durable/cluster.ts"
 import { add, boxes, call, declare } from "../durable/scripts.ts"
 
@@ -34,7 +35,7 @@ const run = <E>(
     boxes({ later: (state) => state.setTimer("ring", { after: "1 second" }), ring: (state) => add(state, "rung") })
   )
   const shardingConfig = { shardsPerGroup: 4, maxResidentEntities: limit }
-  const exit = ClusterTest.run(
+  const exit = runCluster(
     { ...options, seed: 0, layer, shardingConfig },
     (sim) => Effect.andThen(sim.until(ClusterTest.isServed(sim), { atMost: "20 seconds" }), program(sim, counts))
   )

@@ -2,8 +2,8 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Logger, Schema, Stream } from "effect"
 import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
-import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
+import { runCluster } from "../../support/runCluster.ts"
 
 const Room = Entity.make("Room", [Rpc.make("Say")])
 const Rooms = DurableEntity.make(Room, { state: Schema.Int, initial: 0 })
@@ -13,11 +13,11 @@ const say = (entity: typeof Room) => Effect.flatMap(entity.client, (room) => roo
 /** Starts a program twice on a runner without entities, and returns the warnings about missing layers. */
 const warningsOf = (program: Effect.Effect<unknown, Error, Sharding.Sharding>) => {
   const lines: Array<string> = []
-  const exit = ClusterTest.run({
+  const exit = runCluster({
     nodes: 1,
     seed: 1,
     minimumLogLevel: "Warn",
-    protocol: Layer.merge(ClusterTest.protocol, Logger.layer([Logger.make(({ message }) => lines.push(`${message}`))])),
+    protocol: Logger.layer([Logger.make(({ message }) => lines.push(`${message}`))]),
     layer: Layer.effectDiscard(Effect.forEach([program, program], (program) => Effect.forkScoped(program))),
     shardingConfig: { shardsPerGroup: 1 }
   }, (sim) => sim.advance("7 seconds"))

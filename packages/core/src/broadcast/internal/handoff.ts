@@ -22,8 +22,8 @@
 import type { Address } from "../../Address.ts"
 import { IdSet } from "../../internal/idMap.ts"
 import type { Peer } from "../../node/Protocol.ts"
+import { isFireAndForget } from "../fireAndForget.ts"
 import type { Environment } from "./environment.ts"
-import { isFireAndForget } from "./fireAndForget.ts"
 import { type HandoffRequest, type HandoffResponse, packIds, unpackIds } from "./messages.ts"
 import type { PendingRequests } from "./pull/pendingRequests.ts"
 

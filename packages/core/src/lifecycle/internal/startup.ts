@@ -8,7 +8,8 @@ import { addUntilClosed } from "../../internal/addUntilClosed.ts"
 import { currentBuilds, started } from "../../internal/application.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { Kernel } from "../../node/kernel.ts"
-import * as Readiness from "../../node/Readiness.ts"
+import type * as Readiness from "../../node/Readiness.ts"
+import * as ReadinessService from "../../node/readinessService.ts"
 import { Transport } from "../../transport/Transport.ts"
 import { checkJoin, type Options, resolveSeeds } from "./joinCheck.ts"
 import { CurrentReadyNodes, ReadyNodes } from "./readyNodes.ts"
@@ -21,7 +22,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const node = yield* Kernel
   const transport = yield* Transport
   const membership = yield* Membership
-  const readiness = yield* Readiness.make(membership.failure, node)
+  const readiness = yield* ReadinessService.make(membership.failure, node)
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   const builds = yield* currentBuilds
   for (const build of builds) yield* build.hold(readiness)

@@ -9,15 +9,12 @@ import * as Fiber from "effect/Fiber"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
-import { clip, errorsFirst, limitRows } from "../../internal/statusLimits.ts"
+import { clip, errorsFirst, limitRows, type ListName, maxRows } from "../../internal/statusLimits.ts"
 import { makeWarn } from "../../internal/warnings.ts"
 import type { KernelStatus, ProblemType } from "../kernel.ts"
 import type { Lookup, Part } from "../Status.ts"
 import { toProblem } from "./problems.ts"
-import { type Document, type Event, maxRows, type Problem } from "./statusDocument.ts"
-
-/** The name of a list in the document. */
-type List = keyof typeof maxRows
+import type { Document, Event, Problem } from "./statusDocument.ts"
 
 /** Timeout for reading one part, in milliseconds. */
 const partTimeout = 1000
@@ -98,7 +95,7 @@ export const make: (
   const join = (all: ReadonlyArray<Partial<Document>>): Document => {
     const writtenAt = clock.currentTimeMillisUnsafe()
     const clockStep = writtenAt - start.unix - (monotonicMillis(clock) - start.monotonic)
-    const names = Object.keys(maxRows) as Array<List>
+    const names = Object.keys(maxRows) as Array<ListName>
     const lists: object = Object.fromEntries(
       names.map((name) => [name, all.flatMap<unknown>((part) => part[name] ?? [])])
     )
@@ -108,12 +105,12 @@ export const make: (
       startedAt: start.unix + 1000 * Math.round(clockStep / 1000),
       writtenAt,
       settings: Object.assign({}, ...all.map((part) => part.settings)),
-      ...lists as Pick<Document, List>,
+      ...lists as Pick<Document, ListName>,
       problems: problems.sort(errorsFirst),
       events: events.latest()
     }
     // Add the sections after the limits have been applied, because `Status.addSection` already limits their size.
-    return { ...clip(limitRows(document, maxRows)), sections: Object.assign({}, ...all.map((part) => part.sections)) }
+    return { ...clip(limitRows(document)), sections: Object.assign({}, ...all.map((part) => part.sections)) }
   }
 
   const recordUnsafe = (event: Omit<Event, "at">) => events.add({ at: clock.currentTimeMillisUnsafe(), ...event })

@@ -191,24 +191,3 @@ export const Document = Schema.Struct({
  * @since 0.1.0
  */
 export type Document = typeof Document.Type
-
-/**
- * The maximum number of rows in each list of a document.
- *
- * @category constants
- * @since 0.1.0
- */
-export const maxRows = {
-  notReady: 64,
-  problems: 64,
-  members: 2048,
-  connections: 256,
-  topics: 256,
-  collections: 256,
-  leases: 256,
-  shards: 64,
-  entities: 256,
-  stalls: 64,
-  events: 256,
-  propagation: 256
-} as const

@@ -16,14 +16,15 @@ import * as RcRef from "effect/RcRef"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import * as Stream from "effect/Stream"
-import { Broadcast, fireAndForgetPrefix } from "../../broadcast/Broadcast.ts"
+import { Broadcast } from "../../broadcast/Broadcast.ts"
+import { fireAndForgetPrefix } from "../../broadcast/fireAndForget.ts"
 import { spatial } from "../../broadcast/PeerSelection.ts"
 import { attempt, Writer } from "../../internal/bytes.ts"
 import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import type { MembershipError, MetadataTooLarge } from "../../membership/errors.ts"
+import * as MemberMetadata from "../../membership/memberMetadata.ts"
 import { isLive, type Member, Membership } from "../../membership/Membership.ts"
-import * as Metadata from "../../membership/Metadata.ts"
 import { Kernel } from "../../node/kernel.ts"
 import * as ReplicationMetrics from "../../replication/metrics.ts"
 import { gateMaker, type SyncGate } from "../../replication/syncGate.ts"
@@ -68,7 +69,7 @@ const section = "@presence"
 const topic = fireAndForgetPrefix
 
 const listIdOf = (member: Member): number | undefined => {
-  const bytes = isLive(member) ? Option.getOrUndefined(Metadata.sections(member))?.get(section) : undefined
+  const bytes = isLive(member) ? Option.getOrUndefined(MemberMetadata.sections(member))?.get(section) : undefined
   return bytes && attempt(bytes, (reader) => reader.number() % maxNumber)
 }
 

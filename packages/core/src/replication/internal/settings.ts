@@ -26,13 +26,6 @@ export const Options = Schema.Struct({
    */
   retention: duration("1 day", { minimum: "1 second", maximum: "365 days" }),
   /**
-   * Number of former writers (processes) that a map with deletes or expiries still remembers after the `retention`, 16
-   * to 2,048. A partition that lasts longer than the `retention` loses no entries, unless more than this number of
-   * processes have written during it. Each remembered process adds about 35 bytes to a join and to each commit of a
-   * store. Use the same value at all nodes. Default: 2,048.
-   */
-  formerWriters: integer(2048, { minimum: 16, maximum: 2048 }),
-  /**
    * Maximum time by which a write may be ahead of this node's clock, 1 ms to 1 h. A node refuses a write that is
    * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's clock is off by
    * more than half of this limit, the node logs a warning and uses the other members' time instead. Default: 1 minute.
@@ -56,10 +49,8 @@ export const Options = Schema.Struct({
  */
 export type Options = typeof Options.Encoded
 
-/**
- * The options with all defaults filled in. Times are in milliseconds.
- *
- * @category options
- * @since 0.1.0
- */
-export type Settings = typeof Options.Type
+/** The options with all defaults filled in. Times are in milliseconds. */
+export type Settings = typeof Options.Type & {
+  /** Tests use it to lower the number of former writers that a map remembers: see `vectorPruning.ts`. */
+  readonly formerWriters?: number
+}

@@ -6,6 +6,7 @@ import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
+import { durationOf } from "../../../../testkit/src/internal/faults/faultExtent.ts"
 import * as Plant from "../../planted/plant.ts"
 
 /** The shortest suspicion timeout of a small cluster is 4 s. */
@@ -29,7 +30,7 @@ const noFalseDeath = Invariant.ofEvents("only a killed process is dead early", (
   const isExcused = (now: number) =>
     faults.some(({ at: resetAt, fault }) =>
       fault._tag === "ResetConnections" && now - resetAt < early &&
-      faults.some(({ at, fault }) => silences(fault) && at + Fault.durationOf(fault) > resetAt)
+      faults.some(({ at, fault }) => silences(fault) && at + durationOf(fault) > resetAt)
     )
   return (event) => {
     if (event._tag === "FaultBegan") faults.push(event)

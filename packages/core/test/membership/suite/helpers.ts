@@ -7,7 +7,6 @@ import {
   type MembershipEvent,
   type Status
 } from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
 import type * as Duration from "effect/Duration"
@@ -15,6 +14,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
+import * as MemberMetadata from "../../../src/membership/memberMetadata.ts"
 import type { SimulationError } from "../../support/conformance.ts"
 import * as conformance from "../../support/conformance.ts"
 import type { Fixture } from "./fixture.ts"
@@ -80,7 +80,7 @@ export const section = "test"
  * published this section.
  */
 export const contentOf = (member: Member): Uint8Array =>
-  Option.getOrUndefined(Metadata.sections(member))?.get(section) ?? new Uint8Array(0)
+  Option.getOrUndefined(MemberMetadata.sections(member))?.get(section) ?? new Uint8Array(0)
 
 /** Returns a member as a node sees it. */
 export const find = (sim: Simulation.Simulation, observer: string, id: string) =>

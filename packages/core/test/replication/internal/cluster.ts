@@ -4,6 +4,7 @@
  */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
+import { defaultsOf } from "../../../src/internal/optionSchema.ts"
 import { Timers } from "../../../src/internal/timers.ts"
 import type { MemberChange, Timer } from "../../../src/node/Protocol.ts"
 import { CollectionHandle } from "../../../src/replication/internal/collection/collectionHandle.ts"
@@ -23,7 +24,7 @@ import {
   type Write,
   type WriteResult
 } from "../../../src/replication/internal/model.ts"
-import { defaults, type Settings } from "../../../src/replication/Replication.ts"
+import { Options, type Settings } from "../../../src/replication/internal/settings.ts"
 import { type Generator, generator } from "../../support/generator.ts"
 import { Harness, type Requested } from "../../support/harness.ts"
 import { decode, encode, type Message } from "../../support/wire.ts"
@@ -68,6 +69,8 @@ export type Event =
   | ({ readonly _tag: "Progress"; readonly watch: number } & Progress)
 
 type Of<Tag extends Event["_tag"]> = Extract<Event, { readonly _tag: Tag }>
+
+const defaults = defaultsOf(Options)
 
 export interface ClusterOptions extends Partial<Omit<Settings, "antiEntropy">> {
   readonly antiEntropy?: Partial<Settings["antiEntropy"]>

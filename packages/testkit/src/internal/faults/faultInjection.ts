@@ -26,6 +26,7 @@ import { InvalidFault, type SimulationError } from "../simulation/errors.ts"
 import { fail, isUp, type Node, type Nodes } from "../simulation/nodes.ts"
 import type { Trace } from "../simulation/trace.ts"
 import type { Timing } from "../virtualTime/timing.ts"
+import { durationOf, nodesOf } from "./faultExtent.ts"
 import * as Orchestrator from "./orchestrator.ts"
 
 type Address = Addresses.Address
@@ -105,7 +106,7 @@ const withoutEffect = (fault: Fault.Fault, names: ReadonlyArray<string>): string
   return undefined
 }
 
-const firewallOf = ({ protocol, rejects }: typeof Fault.Block.Type) => {
+const firewallOf = ({ protocol, rejects }: Extract<Fault.Fault, { _tag: "Block" }>) => {
   if (protocol === "UDP") return { blocksUdp: true }
   return rejects ? { rejectsTcp: true } : { blocksTcp: true }
 }
@@ -157,7 +158,7 @@ const makeNodeFaults = <R>(
    * when the last of them ends. If the node is already down for another reason, such as a stop, the fault does nothing,
    * and does not restart the node.
    */
-  const crash = Effect.fnUntraced(function*(entry: Entry, fault: typeof Fault.Crash.Type | typeof Fault.Kill.Type) {
+  const crash = Effect.fnUntraced(function*(entry: Entry, fault: Extract<Fault.Fault, { _tag: "Crash" | "Kill" }>) {
     const node = yield* nodes.get(fault.node)
     const crashes = stackOf({ _tag: "Crash" }, node)
     if (!isUp(node) && crashes.size === 0) return withoutEnd
@@ -199,7 +200,7 @@ const makeNodeFaults = <R>(
     return { end }
   })
 
-  const pause = (entry: Entry, fault: typeof Fault.Pause.Type, node: Node<R>): Started => {
+  const pause = (entry: Entry, fault: Extract<Fault.Fault, { _tag: "Pause" }>, node: Node<R>): Started => {
     if (!isUp(node)) return withoutEnd
     return stacked(entry, fault, node, (latest) => {
       if (latest === undefined) {
@@ -352,7 +353,7 @@ const validate = Effect.fnUntraced(function*<R>(nodes: Nodes<R>, faults: Fault.F
   ).pipe(Effect.catch(fail))
   const joining = new Set(faultSchedule.flatMap((fault) => fault._tag === "Join" ? [fault.node] : []))
   for (const fault of faultSchedule) {
-    for (const name of Fault.nodes(fault)) if (!joining.has(name)) yield* nodes.get(name)
+    for (const name of nodesOf(fault)) if (!joining.has(name)) yield* nodes.get(name)
     const problem = withoutEffect(fault, nodes.all.map(({ info }) => info.name))
     if (problem !== undefined) return yield* fail(new InvalidFault({ problem }))
   }
@@ -462,7 +463,7 @@ export const make = Effect.fnUntraced(function*<R>(
       disturb()
       trace.record({ _tag: "FaultBegan", id: entry.id, fault })
       const { end } = yield* apply(entry, fault)
-      const duration = Fault.durationOf(fault)
+      const duration = durationOf(fault)
       // A crash, kill or join without a duration is a permanent change of the cluster. Do not count it as active,
       // because `quietFor` would then stay at 0.
       const isPermanent = ["Crash", "Kill", "Join"].includes(fault._tag) && duration === Infinity

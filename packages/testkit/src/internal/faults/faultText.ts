@@ -1,6 +1,6 @@
 /** Descriptions of faults, for reports and timelines. */
 import type { Fault, Group, LinkOptions, LookupOptions, Schedule } from "../../Fault.ts"
-import type { Encoded as Latency } from "../../Latency.ts"
+import type { Encoded as Latency } from "../network/latencies.ts"
 import { many, seconds } from "../timeline/text.ts"
 import { defaultLateness } from "./faultFields.ts"
 

@@ -13,7 +13,7 @@ import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
-import * as Interceptor from "../../Interceptor.ts"
+import * as Interceptor from "../interceptor.ts"
 
 export interface LeaseNode {
   readonly name: string

@@ -1,17 +1,18 @@
 /** Latency, loss and other properties of the links of a simulated network. */
 import type { Address } from "@effect-gossip/core/Address"
 import * as Result from "effect/Result"
-import * as Latency from "../../Latency.ts"
+import type * as Latency from "../../Latency.ts"
 import type { Link } from "../../SimulatedNetwork.ts"
+import * as Latencies from "./latencies.ts"
 import * as LinkSet from "./linkSet.ts"
 
 /** Validated properties of a link. Latencies are functions that draw a random value. */
 export interface CompiledLink {
-  readonly latency: Latency.Sampler
+  readonly latency: Latencies.Sampler
   readonly loss: number
   readonly duplication: number
   readonly reordering: number
-  readonly delay: Latency.Sampler
+  readonly delay: Latencies.Sampler
   readonly corruption: number
   readonly spoofing: number
   /** Bytes per second, `Infinity` without a limit. */
@@ -48,8 +49,8 @@ type Compiler<A> = (value: A, option: string) => Result.Result<Partial<CompiledL
 const compileOption = <K extends keyof Link>(option: K, options: Partial<Link>) =>
   (compilers[option] as Compiler<Link[K] | undefined>)(options[option], option)
 
-const latency = (input: Latency.Input, option: string): Result.Result<Latency.Sampler, InvalidSetting> =>
-  Result.mapError(Latency.sampler(input), (problem) => ({ option, problem }))
+const latency = (input: Latency.Input, option: string): Result.Result<Latencies.Sampler, InvalidSetting> =>
+  Result.mapError(Latencies.sampler(input), (problem) => ({ option, problem }))
 
 const probability = (value: number, option: string): Result.Result<number, InvalidSetting> =>
   value >= 0 && value <= 1

@@ -6,9 +6,9 @@ import * as Effect from "effect/Effect"
 import * as NetAddress from "effect/net/NetAddress"
 import type * as Random from "effect/Random"
 import * as Result from "effect/Result"
-import * as Latency from "../../Latency.ts"
 import type { HostAddresses, Lookups } from "../../SimulatedNetwork.ts"
 import type { Endpoints } from "./endpoints.ts"
+import * as Latencies from "./latencies.ts"
 import type { InvalidSetting } from "./links.ts"
 import { isSameFamily } from "./routes.ts"
 import type { NetworkTrace } from "./trace.ts"
@@ -20,7 +20,7 @@ export interface Setting {
 }
 
 interface CompiledLookups extends Omit<Lookups, "latency"> {
-  readonly latency: Latency.Sampler
+  readonly latency: Latencies.Sampler
 }
 
 /** Checks options for lookups. */
@@ -35,7 +35,7 @@ export const compile = (options: Partial<Lookups>): Result.Result<Partial<Compil
     }
     const given = { ...rest, ..."failures" in options ? { failures } : {} }
     if (latency === undefined) return given
-    const sampler = yield* Result.mapError(Latency.sampler(latency), (problem) => ({ option: "latency", problem }))
+    const sampler = yield* Result.mapError(Latencies.sampler(latency), (problem) => ({ option: "latency", problem }))
     return { ...given, latency: sampler }
   })
 

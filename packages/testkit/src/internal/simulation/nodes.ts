@@ -41,7 +41,7 @@ import * as References from "effect/References"
 import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import * as SimulatedDisk from "../../SimulatedDisk.ts"
+import type * as SimulatedDisk from "../../SimulatedDisk.ts"
 import * as SimulatedLeaseStore from "../../SimulatedLeaseStore.ts"
 import type { SimulatedNetwork } from "../../SimulatedNetwork.ts"
 import type {
@@ -59,6 +59,7 @@ import * as SplitRandom from "../splitRandom.ts"
 import { NodeTime } from "../virtualTime/nodeTime.ts"
 import type { Timing } from "../virtualTime/timing.ts"
 import { actionObservers } from "./actions.ts"
+import * as Disk from "./disk.ts"
 import {
   AlreadyRunning,
   InvalidOption,
@@ -69,6 +70,7 @@ import {
   UnknownNode
 } from "./errors.ts"
 import { simulatedCipher } from "./simulatedCipher.ts"
+import * as StoreServer from "./storeServer.ts"
 import type { Trace } from "./trace.ts"
 
 // -----------------------------------------------------------------------------
@@ -149,7 +151,7 @@ export const isUp = <R>({ process, starting }: Node<R>): boolean => process !== 
 /** Operations on the nodes of a simulation. */
 export interface Nodes<R> {
   readonly all: ReadonlyArray<Node<R>>
-  readonly leaseStore: SimulatedLeaseStore.SimulatedLeaseStore
+  readonly leaseStore: StoreServer.SimulatedLeaseStore
   /** The version of the application that newly added nodes run. */
   version: number
   /**
@@ -258,7 +260,7 @@ interface Shared<R, E> {
   readonly registry: Metric.MetricRegistry
   readonly fiberMetrics: { readonly recordFiberStart: () => void; readonly recordFiberEnd: () => void }
   readonly sharedLayers: SharedLayers["Service"]
-  readonly leaseStore: SimulatedLeaseStore.SimulatedLeaseStore
+  readonly leaseStore: StoreServer.SimulatedLeaseStore
   readonly observerOf: ReturnType<typeof actionObservers>
   readonly onDefect: (defect: unknown) => void
   /** Advances time while waiting for a fiber. */
@@ -302,7 +304,7 @@ const makeNodeTable = <R, E>(shared: Shared<R, E>): NodeTable<R> => {
       machine,
       index,
       time: new NodeTime(timing, clock, scheduler),
-      disk: yield* Scope.provide(SimulatedDisk.make({ seed: `${seed}/${name}/disk` }), simulationScope),
+      disk: yield* Scope.provide(Disk.make({ seed: `${seed}/${name}/disk` }), simulationScope),
       id: name,
       starts: 0,
       startup: 0,
@@ -678,7 +680,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     build: (layer) =>
       Effect.suspend(() => Fiber.join(forkOutside(Layer.buildWithMemoMap(layer, memoMap, simulationScope))))
   })
-  const leaseStore = yield* SimulatedLeaseStore.make({ seed: `${seed}/lease store` })
+  const leaseStore = yield* StoreServer.make({ seed: `${seed}/lease store` })
   const observerOf = actionObservers(trace)
   let fibers = 0
   const fiberMetrics = {

@@ -19,6 +19,7 @@ import type { Attempt, Broken, Exploration } from "../../Simulation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import * as Timeline from "../../Timeline.ts"
 import { varySeed } from "../seedPrefix.ts"
+import * as Recorder from "../timeline/recorder.ts"
 import { many } from "../timeline/text.ts"
 import { describeFailure } from "./actions.ts"
 import { InvalidOption, InvalidReplay, SimulationError } from "./errors.ts"
@@ -93,7 +94,7 @@ export const refused = (error: SimulationError, labels: Labels): Broken => {
     problem: error.message,
     cause: Cause.fail(error),
     replay,
-    timeline: Timeline.recorder().timeline({ ...labels, seed: attempt.seed, end: 0 })
+    timeline: Recorder.recorder().timeline({ ...labels, seed: attempt.seed, end: 0 })
   }
 }
 
@@ -106,7 +107,7 @@ export const record = <A, E>(
   labels: Labels,
   run: (attempt: Attempt, observer: (event: SimulationEvent) => void) => Exit.Exit<A, E>
 ): { readonly exit: Exit.Exit<A, E>; readonly timeline: Timeline.Timeline } => {
-  const recorder = Timeline.recorder()
+  const recorder = Recorder.recorder()
   let end: number | undefined
   let last = 0
   let isViolated = false
@@ -135,8 +136,6 @@ export interface Options {
   readonly faults: Arbitrary.Arbitrary<Fault.Schedule>
   readonly maxShrinks: number
   readonly onRun: ((attempt: Attempt) => void) | undefined
-  /** An effect that the search runs between attempts. */
-  readonly between: Effect.Effect<void>
 }
 
 /**
@@ -153,7 +152,7 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
     let first: Failure | undefined
     let shrinking = 0
     const holds = (schedule: Fault.Schedule) =>
-      Effect.as(options.between, schedule).pipe(Effect.map(() => {
+      Effect.sync(() => {
         const attempt = { seed, faults: schedule }
         if (first === undefined) {
           faults += schedule.length
@@ -167,7 +166,7 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
         // If a simpler schedule fails in another way than the first run did, count it as a success. Shrinking must keep
         // the original failure, and not switch to one with a different cause.
         return failure.kind !== first.kind
-      }))
+      })
     const result = yield* Arbitrary.checkEffect(options.faults, holds, {
       runs: 1,
       size,

@@ -12,6 +12,7 @@ import * as Fault from "../../Fault.ts"
 import { isOperation } from "../../Operation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import type { Timeline } from "../../Timeline.ts"
+import { durationOf } from "../faults/faultExtent.ts"
 import { actions as actionLooks, type Colour, faultColour, type Glyph, kindColour, lookOf } from "./palette.ts"
 import type { Step } from "./steps.ts"
 import { count, many, printable, seconds } from "./text.ts"
@@ -693,7 +694,7 @@ class Builder {
         kind: fault._tag,
         colour: faultColour(fault._tag),
         at: round(at),
-        end: round(Fault.durationOf(fault) === 0 && !isOperation(fault) ? at : end ?? this.end),
+        end: round(durationOf(fault) === 0 && !isOperation(fault) ? at : end ?? this.end),
         words: shorten(Fault.format(fault)),
         lanes: this.concerned(fault)
       })).sort((a, b) => a.at - b.at),

@@ -51,20 +51,12 @@ export const endOf = Effect.fnUntraced(function*(connection: Connection) {
 export const handlerOf = <A>(use: (end: End) => Effect.Effect<A, Socket.SocketError>): Handler => (_, connection) =>
   endOf(connection).pipe(Effect.flatMap(use), Effect.scoped, Effect.ignore)
 
-/**
- * A handler that sends all bytes back.
- *
- * @category testing
- * @since 0.1.0
- */
+/** A handler that sends all bytes back. */
 export const echo: Handler = handlerOf((end) => Effect.forever(Effect.flatMap(end.read(1), end.write)))
 
 /**
  * Opens a connection, writes `bytes`, and returns the response as soon as it has at least the same size. Then closes
  * the connection. Fails with `TimeoutError` after 4 seconds.
- *
- * @category testing
- * @since 0.1.0
  */
 export const roundTrip = Effect.fnUntraced(
   function*(from: Pick<Transport["Service"], "connect">, to: Address, bytes: Uint8Array) {

@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fault from "../../../src/Fault.ts"
+import { nodesOf } from "../../../src/internal/faults/faultExtent.ts"
 import * as Invariant from "../../../src/Invariant.ts"
 import * as Simulation from "../../../src/Simulation.ts"
 
@@ -36,7 +37,7 @@ describe("a search", () => {
     assert(found._tag === "Broken")
     assert.include(found.problem, "n1 or n2 runs")
     assert.isAbove(found.found.length, 2)
-    assert.sameMembers(found.faults.map((fault) => `${fault._tag} ${Fault.nodes(fault)}`), ["Crash n1", "Crash n2"])
+    assert.sameMembers(found.faults.map((fault) => `${fault._tag} ${nodesOf(fault)}`), ["Crash n1", "Crash n2"])
   })
 
   it("prints the problem, the faults and a replay token", () => {

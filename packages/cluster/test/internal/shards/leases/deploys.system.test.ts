@@ -1,10 +1,10 @@
 /** The longest call to an entity through deploys and faults, with leases of 3 s. */
 import { ClusterBus, Heartbeat } from "@effect-gossip/core"
 import { Fault, Operation } from "@effect-gossip/testkit"
+import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Effect, Random } from "effect"
-import type * as ClusterTest from "../../../../src/ClusterTest.ts"
 import { cluster, type Sim, underCalls } from "../../../support/rooms.ts"
 
 /** With more than one seed, the tests print their figures. */
@@ -29,7 +29,7 @@ const crashesFrom = (first: number): Event =>
 
 const check = (
   title: string,
-  options: ReturnType<typeof cluster> & { readonly protocol?: typeof ClusterTest.protocol },
+  options: ReturnType<typeof cluster> & { readonly protocol?: Simulation.ProtocolLayer },
   event: Event,
   { longest, starts = Infinity }: { readonly longest: number; readonly starts?: number }
 ) => {

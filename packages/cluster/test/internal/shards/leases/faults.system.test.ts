@@ -8,11 +8,9 @@ import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../../src/ClusterTest.ts"
 
 const isScale = process.env["TEST_SCALE"] === "true"
-const { protocol } = ClusterTest
 
 it.simulation("no shard has two owners, and all shards are served 30 s after the last fault", {
   nodes: 4,
-  protocol,
   gossip: { seeds: ["n0", "n1", "n2"] },
   layer: ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 30 } }),
   seeds: isScale ? 100 : 2,
@@ -30,7 +28,6 @@ it.simulation("no shard has two owners, and all shards are served 30 s after the
 
 it.simulation("no shard moves while 5% of the datagrams are lost", {
   nodes: 3,
-  protocol,
   link: { loss: 0.05 },
   layer: ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 30 } }),
   invariants: [ClusterTest.allServed({ within: "15 seconds" }), Invariant.leases],
@@ -45,7 +42,6 @@ const emptyStore = Effect.gen(function*() {
 
 it.simulation("no shard has two owners after the store was emptied, and all shards are served again", {
   nodes: 3,
-  protocol,
   layer: ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 30 } }),
   invariants: [ClusterTest.oneOwner, Invariant.leases, ClusterTest.allServed({ within: "15 seconds" })],
   checkEvery: "50 millis"
@@ -87,7 +83,6 @@ const busy = Effect.fnUntraced(function*(sim: Simulation.Simulation<Calls | Effe
 
 it.simulation("a runner stops its entities before its leases end, even if its clock was set back", {
   nodes: 3,
-  protocol,
   layer: ClusterTest.layer(Workers)
 }, (sim) =>
   Effect.gen(function*() {

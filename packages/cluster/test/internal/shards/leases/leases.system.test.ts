@@ -6,9 +6,9 @@ import { assert } from "@effect/vitest"
 import { Context, Effect, Exit, Fiber, Layer, Logger, Redacted, Schema, Stream } from "effect"
 import { Entity, Sharding, Snowflake } from "effect/cluster"
 import { Rpc } from "effect/rpc"
-import * as ClusterStatus from "../../../../src/ClusterStatus.ts"
 import * as ClusterTest from "../../../../src/ClusterTest.ts"
 import * as GossipCluster from "../../../../src/GossipCluster.ts"
+import { shardsWithoutOwner } from "../../../../src/internal/status/unownedShards.ts"
 import { cluster, visitAll } from "../../../support/rooms.ts"
 
 /** The nodes at which handlers have started, and the warnings of all nodes. */
@@ -199,7 +199,7 @@ it.simulation(
   (sim) =>
     Effect.gen(function*() {
       const { warnings } = yield* started(sim)
-      const gauge = () => sim.metrics().find(({ id }) => id === ClusterStatus.shardsWithoutOwner.id)?.state
+      const gauge = () => sim.metrics().find(({ id }) => id === shardsWithoutOwner.id)?.state
       yield* sim.inject(Fault.storeOutage({ for: "30 seconds" }))
       yield* sim.advance("29 seconds")
       assert.deepStrictEqual(gauge(), { value: 10 })

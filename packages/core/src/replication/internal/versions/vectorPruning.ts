@@ -26,6 +26,13 @@ const periodsPerRetention = 24
 /** Number of old rows that a collection without deletes keeps. */
 export const minKeptRows = 16
 
+/**
+ * Number of former writers (processes) that a map with deletes or expiries still remembers after the `retention`. A
+ * partition that lasts longer than the `retention` loses no entries, unless more processes have written during it. Each
+ * remembered process adds about 35 bytes to a join and to each commit of a store.
+ */
+const formerWriters = 2048
+
 /** How long a node waits for the data of other nodes before its first pruning, in milliseconds. */
 const maxStartDelay = 60_000
 
@@ -67,7 +74,7 @@ export class VectorPruning {
   }
 
   get #keptRows(): number {
-    return this.#needsRows() ? this.#context.settings.formerWriters : minKeptRows
+    return this.#needsRows() ? this.#context.settings.formerWriters ?? formerWriters : minKeptRows
   }
 
   #periodOf(millis: number): number {

@@ -1,5 +1,5 @@
 /**
- * The command `effect-gossip`. Most users run it with `npx`, and do not need this module.
+ * The command `effect-gossip`.
  *
  * | exit code | meaning                                                                    |
  * | --------- | -------------------------------------------------------------------------- |
@@ -8,8 +8,6 @@
  * | 2         | the arguments are wrong                                                    |
  * | 3         | no node was found, or none has answered                                    |
  * | 130       | the command was interrupted, or `dev` had to kill a process                |
- *
- * @since 0.1.0
  */
 import type { NodeServices } from "@effect/platform-node/NodeServices"
 import * as CliConfig from "effect/cli/CliConfig"
@@ -17,18 +15,18 @@ import * as Command from "effect/cli/Command"
 import * as GlobalFlag from "effect/cli/GlobalFlag"
 import * as Effect from "effect/Effect"
 import { createRequire } from "node:module"
-import { dashboard } from "./internal/commands/dashboard.ts"
-import { dev } from "./internal/commands/dev.ts"
-import { doctor } from "./internal/commands/doctor.ts"
-import { forget } from "./internal/commands/forget.ts"
-import { keygen } from "./internal/commands/keygen.ts"
-import { leases } from "./internal/commands/leases.ts"
-import { members } from "./internal/commands/members.ts"
-import { propagation } from "./internal/commands/propagation.ts"
-import { watch } from "./internal/commands/watch.ts"
-import { where } from "./internal/commands/where.ts"
-import { exitCodes } from "./internal/failure.ts"
-import * as Output from "./internal/output.ts"
+import { dashboard } from "./commands/dashboard.ts"
+import { dev } from "./commands/dev.ts"
+import { doctor } from "./commands/doctor.ts"
+import { forget } from "./commands/forget.ts"
+import { keygen } from "./commands/keygen.ts"
+import { leases } from "./commands/leases.ts"
+import { members } from "./commands/members.ts"
+import { propagation } from "./commands/propagation.ts"
+import { watch } from "./commands/watch.ts"
+import { where } from "./commands/where.ts"
+import { exitCodes } from "./failure.ts"
+import * as Output from "./output.ts"
 
 const command = Command.make("effect-gossip").pipe(
   Command.withDescription(
@@ -41,12 +39,7 @@ const command = Command.make("effect-gossip").pipe(
 
 const readVersion = Effect.sync((): string => createRequire(import.meta.url)("@effect-gossip/cli/package.json").version)
 
-/**
- * Runs the command with these arguments, prints its result or its error, and returns the exit code.
- *
- * @category running
- * @since 0.1.0
- */
+/** Runs the command with these arguments, prints its result or its error, and returns the exit code. */
 export const run = (args: ReadonlyArray<string>): Effect.Effect<number, never, NodeServices> =>
   Effect.flatMap(readVersion, (version) => Command.runWith(command, { version })(args)).pipe(
     Effect.match({

@@ -2,9 +2,6 @@
  * The prefix of fire-and-forget topics, whose publishers repair losses themselves. The strategy spreads such a rumor
  * once, and nodes keep it for at most 8 s. Anti-entropy and the handoff of a leaving node leave it out, so a new node
  * does not get it. `Topic` refuses names with this prefix.
- *
- * @category constants
- * @since 0.1.0
  */
 export const fireAndForgetPrefix = "oneshot:"
 

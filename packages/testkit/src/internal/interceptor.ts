@@ -10,8 +10,6 @@
  *
  * The interceptor cannot read sealed (encrypted) traffic. To see the messages of a node that encrypts, wrap the
  * transport that does the sealing, so that the interceptor gets each message before it is encrypted.
- *
- * @since 0.1.0
  */
 import type { Address } from "@effect-gossip/core/Address"
 import * as Wire from "@effect-gossip/core/internal/testing"
@@ -23,9 +21,6 @@ import * as Socket from "effect/socket/Socket"
 
 /**
  * A datagram, or the body of a record. A connection carries a sequence of records, each with a type, a size and a body.
- *
- * @category models
- * @since 0.1.0
  */
 export interface Packet {
   /**
@@ -39,20 +34,12 @@ export interface Packet {
   readonly bytes: Uint8Array
 }
 
-/**
- * Returns the bytes to send in place of a packet. Return `packet.bytes` to change nothing.
- *
- * @category models
- * @since 0.1.0
- */
+/** Returns the bytes to send in place of a packet. Return `packet.bytes` to change nothing. */
 export type Rewrite = (packet: Packet) => Uint8Array
 
 /**
  * Wraps a transport, and passes each outgoing packet through `rewrite`. If a rewritten datagram is too large for the
  * transport, the original is sent.
- *
- * @category constructors
- * @since 0.1.0
  */
 export const transport = (inner: Transport["Service"], rewrite: Rewrite): Transport["Service"] => ({
   ...inner,
@@ -68,9 +55,6 @@ export const transport = (inner: Transport["Service"], rewrite: Rewrite): Transp
 /**
  * Makes a {@link Rewrite} that replaces each message of the built-in protocols. The messages of your own protocols,
  * handshakes, RPC data and packets that cannot be decoded stay unchanged.
- *
- * @category constructors
- * @since 0.1.0
  */
 export const messages = (replace: (message: Wire.Message, packet: Packet) => Wire.Message): Rewrite => (packet) => {
   const { bytes, kind } = packet

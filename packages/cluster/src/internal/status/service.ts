@@ -1,0 +1,125 @@
+/** Provides the service `ClusterStatus`. Each runner publishes its shards as presence. */
+import { Membership } from "@effect-gossip/core/membership/Membership"
+import * as Presence from "@effect-gossip/core/presence/Presence"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
+import { RunnerStorage } from "effect/cluster/RunnerStorage"
+import type { ShardId } from "effect/cluster/ShardId"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
+import * as SubscriptionRef from "effect/SubscriptionRef"
+import { ClusterStatus, Runner } from "../../ClusterStatus.ts"
+import { formerRunnerOf, RunnerInfo } from "../runnerInfo.ts"
+import * as ShardStatus from "./shardStatus.ts"
+
+const HostedShards = Schema.Struct({ shards: Runner.fields.shards })
+
+class Published extends Presence.Service<Published>()("@effect-gossip/cluster/Status", {
+  key: Schema.Literal("runner"),
+  value: HostedShards,
+  waitForSync: false
+}) {}
+
+/** Changes within this time are published together. */
+const publishDelay = "50 millis"
+
+/** Publishes the shards of this runner, and provides the `RunnerStorage` that observes them. */
+const make = Effect.gen(function*() {
+  const storage = yield* RunnerStorage
+  const membership = yield* Membership
+  const info = yield* RunnerInfo
+  const published = yield* Published
+  const shards = new Set<string>()
+  /** The addresses of the runners that Effect Cluster has last read from the storage. */
+  const registered = yield* SubscriptionRef.make<ReadonlyArray<RunnerAddress>>([])
+  const isChanged = yield* Latch.make(true)
+
+  const { logLoss, logReturn, recordMoves } = yield* ShardStatus.make(shards)
+
+  const add = (ids: ReadonlyArray<ShardId>) => {
+    // Publish nothing for an empty result. A runner that waits for a lock gets an empty result ten times per second.
+    if (ids.length === 0) return Effect.void
+    for (const id of ids) shards.add(String(id))
+    return Effect.andThen(isChanged.open, logReturn)
+  }
+  const remove = (ids: Iterable<ShardId | string>) => {
+    for (const id of ids) shards.delete(String(id))
+    isChanged.openUnsafe()
+  }
+
+  yield* Effect.gen(function*() {
+    yield* isChanged.await
+    yield* Effect.sleep(publishDelay)
+    yield* isChanged.close
+    yield* recordMoves
+    yield* published.set("runner", { shards: [...shards] })
+  }).pipe(
+    Effect.catch((error) => Effect.logWarning(`could not publish the shards of this runner: ${error.message}`)),
+    Effect.forever,
+    Effect.forkScoped
+  )
+
+  const getRunners = Effect.tap(storage.getRunners, (runners) => {
+    const addresses = runners.map(([{ address }]) => address)
+    const before = SubscriptionRef.getUnsafe(registered)
+    const isSame = addresses.length === before.length && addresses.every((one, at) => Equal.equals(one, before[at]))
+    return isSame ? Effect.void : SubscriptionRef.set(registered, addresses)
+  })
+
+  // `orDie` is safe, because the read does not wait for the first sync, and so cannot fail.
+  const readHostedShards = Effect.map(
+    Effect.orDie(published.entries),
+    (entries) => new Map(entries.map(({ owner, value }) => [owner, value] as const))
+  )
+
+  const runners = Effect.gen(function*() {
+    const hostedShards = yield* readHostedShards
+    const addresses = SubscriptionRef.getUnsafe(registered)
+    return (yield* membership.members).flatMap((member): Array<Runner> => {
+      const runner = formerRunnerOf(info, member)
+      if (runner === undefined || !addresses.some(Equal.equals(runner.address))) return []
+      const { shards = [] } = hostedShards.get(member.id) ?? {}
+      return [{ name: member.id, status: member.status, groups: runner.groups, shards }]
+    }).toSorted((a, b) => a.name < b.name ? -1 : 1)
+  })
+
+  const lacks = (member: string) => (addresses: ReadonlyArray<RunnerAddress>) =>
+    addresses.every(({ host }) => host !== member)
+
+  const isReplaced = Effect.fnUntraced(function*(member: string) {
+    if (!lacks(member)(SubscriptionRef.getUnsafe(registered))) return false
+    const { shards = [] } = (yield* readHostedShards).get(member) ?? {}
+    const ownedShards = new Set((yield* runners).flatMap((runner) => runner.shards))
+    return shards.every((shard) => ownedShards.has(shard))
+  })
+
+  return Context.make(ClusterStatus, {
+    runners,
+    isReplaced,
+    awaitUnregistered: (member) =>
+      Stream.runDrain(Stream.takeUntil(SubscriptionRef.changes(registered), lacks(member))),
+    changes: Stream.merge(membership.changes, published.changes).pipe(
+      Stream.merge(SubscriptionRef.changes(registered)),
+      Stream.groupedWithin(1024, publishDelay),
+      Stream.mapEffect(() => runners)
+    )
+  }).pipe(Context.add(RunnerStorage, {
+    ...storage,
+    getRunners,
+    acquire: (address, ids) => Effect.tap(storage.acquire(address, ids), add),
+    refresh: (address, ids) => Effect.tapCause(storage.refresh(address, ids), logLoss),
+    // Call `remove` inside the effect, because Effect Cluster creates these effects long before it runs them.
+    release: (address, id) => Effect.andThen(Effect.sync(() => remove([id])), storage.release(address, id)),
+    releaseAll: (address) => Effect.andThen(Effect.sync(() => remove([...shards])), storage.releaseAll(address))
+  }))
+})
+
+/**
+ * Provides the status of the cluster, and a `RunnerStorage` that reports the shards of this runner.
+ * `GossipCluster.layer` includes this layer.
+ */
+export const layer = Layer.effectContext(make).pipe(Layer.provide([Published.layer, RunnerInfo.layer]))
