@@ -1,0 +1,75 @@
+/**
+ * Keeps `exports.txt` current, so that each new export shows in a review. After an intended change, run
+ * `pnpm test exportList --update`.
+ *
+ * The list has one line for each name that a user can import, such as `core/topic/Topic: Service`. It leaves out the
+ * paths with `internal`, which only our own packages use.
+ */
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { type ESTree, parseSync } from "rolldown/utils"
+import { assert, expect, it } from "vitest"
+import { root } from "../../scripts/processes.ts"
+
+const read = (file: string) => fs.readFileSync(path.join(root, file), "utf8")
+
+/** Returns the import paths of a package, such as `core/topic/Topic`, each with its file. */
+const entriesOf = (name: string): ReadonlyArray<{ readonly specifier: string; readonly file: string }> => {
+  const folder = `packages/${name}`
+  const exports: Record<string, string | null> = JSON.parse(read(`${folder}/package.json`)).exports
+  return Object.entries(exports).flatMap(([subpath, target]) => {
+    if (!target?.endsWith(".ts") || subpath.includes("internal")) return []
+    if (subpath !== "./*") return [{ specifier: path.posix.join(name, subpath), file: path.posix.join(folder, target) }]
+    return fs.globSync("**/*.ts", { cwd: path.join(root, folder, "src"), exclude: ["internal/**", "index.ts"] })
+      .map((file) => ({ specifier: `${name}/${file.replace(/\.ts$/, "")}`, file: `${folder}/src/${file}` }))
+  })
+}
+
+const entries = fs.readdirSync(path.join(root, "packages")).flatMap(entriesOf)
+
+const nameOf = (node: ESTree.Node | null): string => {
+  if (node?.type !== "Identifier") throw new Error(`The list needs a plain name for each export, but got ${node?.type}`)
+  return node.name
+}
+
+/** Returns the exports of a file. A name that is only a type ends with ` (type)`. */
+const exportsOf = (file: string): ReadonlyArray<string> => {
+  const names = new Set(parseSync(file, read(file)).program.body.flatMap((statement) => exportedBy(statement, file)))
+  // A schema and its type share their name, and count as one export.
+  for (const name of names) names.delete(`${name} (type)`)
+  return [...names]
+}
+
+const exportedBy = (statement: ESTree.Node, file: string): ReadonlyArray<string> => {
+  if (statement.type === "ExportDefaultDeclaration") return ["default"]
+  if (statement.type === "ExportAllDeclaration") {
+    const source = path.posix.join(path.posix.dirname(file), statement.source.value)
+    if (statement.exported === null) return exportsOf(source)
+    const namespace = nameOf(statement.exported)
+    const hasOwnLines = entries.some((entry) => entry.file === source)
+    return hasOwnLines ? [`${namespace} (module)`] : exportsOf(source).map((name) => `${namespace}.${name}`)
+  }
+  if (statement.type !== "ExportNamedDeclaration") return []
+  const { declaration, exportKind, specifiers } = statement
+  if (declaration?.type === "VariableDeclaration") return declaration.declarations.map(({ id }) => nameOf(id))
+  const named = declaration === null ? specifiers : [{ exported: declaration.id, exportKind }]
+  return named.map((each) => {
+    const isType = exportKind === "type" || each.exportKind === "type"
+    return isType ? `${nameOf(each.exported)} (type)` : nameOf(each.exported)
+  })
+}
+
+it("exports.txt lists all exports. If a change is intended, run `pnpm test exportList --update`", async () => {
+  const lines = entries.flatMap(({ file, specifier }) => exportsOf(file).map((name) => `${specifier}: ${name}\n`))
+  await expect(lines.toSorted().join("")).toMatchFileSnapshot("exports.txt")
+})
+
+it("each module is either stable according to the changelog, or has the tag `@stability unstable`", () => {
+  const [, table = ""] = /\| the centre +\|([^]*?)\n\n/.exec(read("CHANGELOG.md")) ?? []
+  const promised = Array.from(table.matchAll(/`(\w+)`/g), ([, name]) => name)
+  const firstComment = (file: string) => read(file).split("*/")[0]!
+  const untagged = entries
+    .filter(({ file }) => !file.endsWith("/index.ts") && !firstComment(file).includes("@stability unstable"))
+    .map(({ file }) => path.basename(file, ".ts"))
+  assert.deepStrictEqual(untagged.toSorted(), promised.toSorted())
+})
