@@ -18,14 +18,12 @@ const out = path.join(root, "site/build/reference")
 /** Category of exports without the tag `@category`. */
 const defaultCategory = "other"
 
-/** The content of opaque services and CRDTs, and the types of `core/internal/testing`, which has no page. */
+/** The content of opaque services and CRDTs. */
 const unlisted = [
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
   "dotStore.ts:Child",
-  "codec.ts:Unreadable",
-  "records.ts:RecordType",
-  "allMessages.ts:Message"
+  "codec.ts:Unreadable"
 ]
 
 const app = await Application.bootstrapWithPlugins({

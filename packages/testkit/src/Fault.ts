@@ -47,10 +47,11 @@ import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
 
 const Name = Schema.String.check(Schema.isBetweenLength(1, 128))
 
-/** Names of nodes, without duplicates. */
 const Group = Schema.Array(Name).check(Schema.isMinLength(1), Schema.isUnique())
 
 /**
+ * Names of nodes, without duplicates.
+ *
  * @category schemas
  * @since 0.1.0
  */
@@ -117,7 +118,6 @@ const OneWayPartition = Schema.TaggedStruct("OneWayPartition", {
   to: Schema.optionalKey(Group)
 })
 
-/** Properties of links during a fault, with durations in milliseconds. `SimulatedNetwork.Link` describes them. */
 const LinkOptions = Schema.Struct({
   latency: Schema.optionalKey(Latencies.Encoded),
   loss: Schema.optionalKey(Probability),
@@ -131,6 +131,8 @@ const LinkOptions = Schema.Struct({
 })
 
 /**
+ * Properties of links during a fault, with durations in milliseconds. `SimulatedNetwork.Link` describes them.
+ *
  * @category schemas
  * @since 0.1.0
  */
@@ -169,7 +171,6 @@ const ResetConnections = Schema.TaggedStruct("ResetConnections", {
 /** A node is behind a NAT. See {@link nat}. */
 const Nat = Schema.TaggedStruct("Nat", { ...lasting, node: Name, reachable: Schema.Boolean })
 
-/** Properties of host name lookups during a fault. `SimulatedNetwork.Lookups` describes them. */
 const LookupOptions = Schema.Struct({
   failures: Schema.optionalKey(Probability),
   latency: Schema.optionalKey(Latencies.Encoded),
@@ -178,6 +179,8 @@ const LookupOptions = Schema.Struct({
 })
 
 /**
+ * Properties of host name lookups during a fault. `SimulatedNetwork.Lookups` describes them.
+ *
  * @category schemas
  * @since 0.1.0
  */

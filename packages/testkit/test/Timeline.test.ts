@@ -158,7 +158,7 @@ describe("Timeline.writeFile", () => {
     }))
 })
 
-describe("Timeline.recorder", () => {
+describe("the recorder of a timeline", () => {
   const run = { title: "a run", seed: 1, nodes: everything.nodes, end: 10_000 }
 
   it("keeps all events in order until the recording is full", () => {

@@ -5,7 +5,7 @@ import type * as Exit from "effect/Exit"
 import type * as Layer from "effect/Layer"
 import { type ClusterOptions, layer, type Services, type StartError } from "../../src/ClusterTest.ts"
 
-/** Options of {@link runCluster}. `layer` contains your entities, singletons and crons. */
+/** Options of {@link runCluster}. `layer` contains the entities, singletons and crons. */
 export interface RunOptions<R = never, E = never>
   extends Omit<Simulation.RunOptions<R | Services, E | StartError>, "layer">, ClusterOptions
 {

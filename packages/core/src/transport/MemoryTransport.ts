@@ -183,7 +183,7 @@ const idealNetwork: NetworkModel = {
 }
 
 /**
- * Makes a network. Default: {@link idealNetwork}.
+ * Makes a network. Default: a network without delay or loss.
  *
  * @category constructors
  * @since 0.1.0

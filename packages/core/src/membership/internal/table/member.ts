@@ -42,7 +42,7 @@ export const Member = Schema.Struct({
   status: Status,
   /** The incarnation grows when the member restarts, and when it refutes a suspicion. */
   incarnation: Incarnation,
-  /** The sections of the member's metadata, as bytes. `Metadata.Service` and `Metadata.sections` read them. */
+  /** The sections of the member's metadata, as bytes. `Metadata.Service` reads them. */
   metadata: Metadata,
   /** Version of the wire protocol that the member uses. */
   protocolVersion: Schema.Int
