@@ -1,8 +1,10 @@
-/** A brief run of the suite for each strategy. `conformance.system.test.ts` has the full runs. */
+/**
+ * A brief run of the suite for the main strategies. `conformance.system.test.ts` has the full runs and the variants.
+ */
 import { briefly } from "../support/conformance.ts"
-import { strategies, variants } from "./strategies.ts"
+import { strategies } from "./strategies.ts"
 import * as BroadcastSuite from "./suite/BroadcastSuite.ts"
 
-for (const [name, options] of Object.entries({ ...strategies, ...variants })) {
+for (const [name, options] of Object.entries(strategies)) {
   BroadcastSuite.suite(name, { ...options, nodes: [5], ...briefly("spreading", "churn") })
 }
