@@ -47,6 +47,18 @@ describe("a connection", () => {
         }
       })))
 
+  it("ends if it is not used for more than a minute", () =>
+    run({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        const [, acceptor] = yield* nodesOf(sim)
+        yield* acceptor.serve("test/echo", echo)
+        const seen = yield* talk(sim, "test/echo")
+        yield* sim.advance("50 seconds")
+        assert.deepStrictEqual(seen, [7])
+        yield* sim.advance("80 seconds")
+        assert.match(String(seen[1]), /unused/)
+      })))
+
   const defects: Record<string, typeof echo> = {
     accept: planted,
     onData: () => ({ onData: planted }),

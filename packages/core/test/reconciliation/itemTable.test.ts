@@ -52,6 +52,25 @@ describe("a table of items", () => {
     })
   }
 
+  it("does not grow if each added item is removed again", () => {
+    const slots = { highs: Uint32Array.of(1, 2), lows: Uint32Array.of(3, 4) }
+    let reads = 0
+    const table = new ItemTable(() => {
+      reads++
+      return slots
+    }, 1)
+    // a table that grows must read this item again, to move it
+    table.add(0)
+    const countReads = () => {
+      reads = 0
+      table.add(1)
+      table.remove(1)
+      return reads
+    }
+    const first = countReads()
+    for (let i = 0; i < 100; i++) assert.strictEqual(countReads(), first)
+  })
+
   it("works correctly when all items were removed and added again", () => {
     const { model, table } = run(generator("again"), 1000, anItem, 1000)
     for (const { slot } of model) table.remove(slot)

@@ -652,6 +652,19 @@ describe("ReplicatedMap", () => {
       }))
   })
 
+  it("a reader of `progress` can stop after the map has closed, without a defect in the node", () => {
+    Simulation.runUnsafe({ nodes: 1, layer: Flags.layer }, (sim) =>
+      Effect.gen(function*() {
+        const scope = yield* Scope.make()
+        const map = Context.get(yield* sim.on("n0", Layer.buildWithScope(Numbers.layer, scope)), Numbers)
+        const version = yield* map.set(1, 1)
+        const closeMap = Scope.close(scope, Exit.void)
+        yield* Effect.ignore(Stream.runForEach(map.progress(version), () => closeMap))
+        yield* sim.advance("1 second")
+        assert.strictEqual(sim.count("n0", GossipMetrics.restarts), 0)
+      }))
+  })
+
   it("`awaitStable` waits until all live members have the write, and its error names members that may lack it", () => {
     Simulation.runUnsafe({ nodes: 4, layer: maps }, (sim) =>
       Effect.gen(function*() {

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { type LaggingMember, NotStable } from "../../src/replication/errors.ts"
+import { type LaggingMember, NotStable, ReplicaFull } from "../../src/replication/errors.ts"
 
 const message = (count: number | undefined, lagging: ReadonlyArray<LaggingMember>) =>
   new NotStable({ collection: "flags", timeout: 500, count, lagging }).message.split("; ")[1]
@@ -13,4 +13,13 @@ describe("NotStable", () => {
       "members that may lack it: a (it refuses writes), b (it has not opened it), 3 more"
     )
   })
+})
+
+describe("ReplicaFull", () => {
+  it.each([["keys", "maxKeys"], ["bytes", "maxBytes"]] as const)(
+    "names the option that limits the %s",
+    (what, option) => {
+      assert.include(new ReplicaFull({ collection: "flags", what, limit: 100 }).message, `raise ${option}`)
+    }
+  )
 })

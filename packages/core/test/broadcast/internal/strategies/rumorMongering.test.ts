@@ -106,6 +106,14 @@ describe("rumor mongering", () => {
     }
   })
 
+  it("counts an eager push to a node that already had the rumor towards k", () => {
+    const node = lab({ eager: true, k: 1 })
+    const id = node.publish()
+    node.receive(feedback("known", id))
+    node.advance(3 * second)
+    assert.deepStrictEqual(tags(node), ["Rumor"])
+  })
+
   it("several unnecessary contacts in the same round count as one", () => {
     const node = lab({ mode: "pull", k: 2 })
     const id = node.publish()
