@@ -91,8 +91,18 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     }
   })
 
+  /**
+   * Returns the grants for the next background check. After a failed check, it leaves out the expired grants, because a
+   * storage may fail each refresh of a lost lock, as the storage of leases does. The runner would then never recover:
+   * Effect Cluster releases its lost locks only after a check has succeeded.
+   */
+  const grantsToCheck = () => {
+    const hasCheckFailed = availableUntil === -Infinity
+    return [...grants.values()].filter(({ shard }) => !hasCheckFailed || holds(shard))
+  }
+
   const checks = yield* poll(
-    Effect.suspend(() => own === undefined ? Effect.void : check(own, [...grants.values()])),
+    Effect.suspend(() => own === undefined ? Effect.void : check(own, grantsToCheck())),
     times.checkInterval
   )
 

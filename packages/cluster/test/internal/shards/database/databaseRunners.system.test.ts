@@ -1,10 +1,12 @@
+import { Lease } from "@effect-gossip/core"
 import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Context, Effect, Layer } from "effect"
-import { ClusterSchema, Entity, ShardId, Sharding } from "effect/cluster"
+import { ClusterSchema, Entity, MessageStorage, ShardId, Sharding, ShardingConfig } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as GossipCluster from "../../../../src/GossipCluster.ts"
+import * as GossipRunnerStorage from "../../../../src/GossipRunnerStorage.ts"
 import { Database, endSession, layer as layerDatabase, shardsOf } from "./simulatedDatabase.ts"
 
 /** The calls that a node has started, and those that it is still handling. */
@@ -54,7 +56,7 @@ const test = <E>(title: string, program: (sim: Sim, database: Database["Service"
 
 const allShards = Array.from({ length: shardsPerGroup }, (_, index) => ShardId.make("default", index + 1))
 
-const hosted = (sim: Sim, name: string) =>
+const hosted = (sim: Simulation.Simulation<Sharding.Sharding>, name: string) =>
   Effect.map(sim.peek(name, Sharding.Sharding), ({ hasShardId }) => allShards.filter(hasShardId).length)
 
 /** Starts calls that never end. */
@@ -203,4 +205,23 @@ it.simulation(
   // the shards move during this finalizer, while the runner's server is still open
   { ...options, layer: layerOf(Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("5 seconds")))) },
   (sim) => Effect.map(endedSenders(sim), assert.isEmpty)
+)
+
+const leaseConfig = { shardsPerGroup, shardLockExpiration: 3000, shardLockRefreshInterval: 300 }
+const overLeases = GossipCluster.layer({ storage: "byo", shardingConfig: leaseConfig }).pipe(
+  Layer.provide([GossipRunnerStorage.layerLeases, MessageStorage.layerNoop]),
+  Layer.provide([Lease.layer(), ShardingConfig.layer(leaseConfig)])
+)
+
+it.simulation(
+  "a runner takes its shards again if its storage fails each refresh of a lost lock",
+  { nodes: 1, layer: overLeases },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("5 seconds")
+    yield* sim.inject(Fault.storeOutage({ for: "10 seconds" }))
+    yield* sim.advance("8 seconds")
+    assert.strictEqual(yield* hosted(sim, "n0"), 0)
+    yield* sim.advance("20 seconds")
+    assert.strictEqual(yield* hosted(sim, "n0"), shardsPerGroup)
+  })
 )
