@@ -38,6 +38,12 @@ it.effect.each([undefined, {}, { storage: "memory" }])(
     })
 )
 
+it.effect("the storage sql without a client fails the start, and says that a URL is not enough", () =>
+  Effect.gen(function*() {
+    const layer = Layer.provide(GossipCluster.layer<"leases">({ storage: "sql" } as never), node("a", 1))
+    assert.match((yield* Effect.flip(Layer.build(layer))).message, /needs a SqlClient.*GOSSIP_DATABASE_URL/)
+  }))
+
 it.effect("a runner starts after another one of the same layer", () =>
   Layer.build(Layer.provide(runner("b", 2), runner("a", 1))))
 

@@ -44,6 +44,13 @@ const lockTimeoutOf = (input: Duration.Input | undefined, config: ShardingConfig
 const refuse = (problem: string) => fail(new InvalidOption({ option: "storage", problem }))
 
 const make = Effect.fnUntraced(function*(lockTimeout: Duration.Input | undefined) {
+  // Check for the client at run time, because Node runs TypeScript without a type check.
+  if (Option.isNone(yield* Effect.serviceOption(SqlClient))) {
+    return yield* refuse(
+      "sql needs a SqlClient, which GOSSIP_DATABASE_URL does not provide. Provide a layer such as PgClient.layer, "
+        + "or set storage to leases"
+    )
+  }
   const client: SqlClient & { readonly poolStats?: Effect.Effect<{ readonly max: number }> } = yield* SqlClient
   const config = yield* ShardingConfig
   const advisory = Times.advisoryLocks(config, yield* lockTimeoutOf(lockTimeout, config))
