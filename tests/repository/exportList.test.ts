@@ -52,6 +52,11 @@ const exportedBy = (statement: ESTree.Node, file: string): ReadonlyArray<string>
   if (statement.type !== "ExportNamedDeclaration") return []
   const { declaration, exportKind, specifiers } = statement
   if (declaration?.type === "VariableDeclaration") return declaration.declarations.map(({ id }) => nameOf(id))
+  if (declaration?.type === "TSModuleDeclaration") {
+    const members = declaration.body?.body.flatMap((member) => exportedBy(member, file)) ?? []
+    const namespace = nameOf(declaration.id)
+    return [`${namespace} (namespace)`, ...members.map((name) => `${namespace}.${name}`)]
+  }
   const named = declaration === null ? specifiers : [{ exported: declaration.id, exportKind }]
   return named.map((each) => {
     const isType = exportKind === "type" || each.exportKind === "type"

@@ -200,7 +200,7 @@ export type Delta<S> = Result.Result<State<S>, CrdtError>
  *
  * @internal
  */
-export interface Kind<S, A> {
+interface Kind<S, A> {
   readonly store: DotStore<S>
   readonly value: (store: S) => A
   /**
