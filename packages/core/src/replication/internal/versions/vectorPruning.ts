@@ -13,7 +13,7 @@
  * have made another write at the time 15, while it was cut off. If that write arrives after the pruning, the node has
  * apparently observed it, but has no entry for it. So the node can mistake the write for a deleted one.
  *
- * To make that rare, a map that has had deletes keeps the most recent of the rows that it could prune. The setting
+ * To make that rare, a map that has had deletes keeps the most recent of the rows that it could prune. The constant
  * `formerWriters` says how many. If the mistake still happens, the writer notices it with `VectorPruning.isUnshared`,
  * and writes the entry again.
  */
