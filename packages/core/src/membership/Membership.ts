@@ -12,14 +12,14 @@ import type { Address } from "../Address.ts"
 import type { Broken, Ended, GaveUp, GossipError } from "../internal/errors.ts"
 import type { DirectoryProtocol } from "../node/directory.ts"
 import type { Kernel } from "../node/kernel.ts"
-import {
-  type InvalidSeed,
-  type MemberIsLive,
-  type MembershipError,
-  type MetadataTooLarge,
-  type NoSeedAnswered,
-  type NoSeeds,
-  type UnknownMember
+import type {
+  InvalidSeed,
+  MemberIsLive,
+  MembershipError,
+  MetadataTooLarge,
+  NoSeedAnswered,
+  NoSeeds,
+  UnknownMember
 } from "./errors.ts"
 import type { MembershipMachine, NodeOptions } from "./internal/baseMachine.ts"
 import type { MembershipEvent } from "./internal/events/membershipEvent.ts"
