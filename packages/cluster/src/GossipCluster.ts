@@ -142,11 +142,20 @@ const providedOrNewLease = Layer.unwrap(Effect.map(
 /** Fails if the application provides a storage that the option `storage` would replace. */
 const refuseIgnoredStorage = Effect.fnUntraced(function*(storage: string) {
   // If the context also has a `Sharding`, the storage belongs to that other runner, and is no mistake.
-  if (storage === "byo" || Option.isSome(yield* Effect.serviceOption(Sharding))) return
+  if (Option.isSome(yield* Effect.serviceOption(Sharding))) return
   const hasMessages = Option.isSome(yield* Effect.serviceOption(MessageStorage.MessageStorage))
   if (!hasMessages && Option.isNone(yield* Effect.serviceOption(RunnerStorage))) return
   const service = hasMessages ? "MessageStorage" : "RunnerStorage"
   const problem = `got ${storage}, which would ignore the provided ${service}. Remove its layer, or set storage to byo`
+  return yield* fail(new InvalidOption({ option: "storage", problem }))
+})
+
+/** Fails if a layer for the storage `byo` is missing. Node runs TypeScript without the type check that would say so. */
+const requireProvidedStorage = Effect.gen(function*() {
+  const hasRunners = Option.isSome(yield* Effect.serviceOption(RunnerStorage))
+  if (hasRunners && Option.isSome(yield* Effect.serviceOption(MessageStorage.MessageStorage))) return
+  const service = hasRunners ? "MessageStorage" : "RunnerStorage"
+  const problem = `byo needs a layer for ${service}. Give it to GossipCluster.layer with Layer.provide`
   return yield* fail(new InvalidOption({ option: "storage", problem }))
 })
 
@@ -198,7 +207,8 @@ export const layer = <S extends Storage>(
     Error,
     Gossip.Services | SqlClient | RunnerStorage | MessageStorage.MessageStorage
   > = layerOf(options as never)
-  return Layer.provide(runner, Layer.effectDiscard(refuseIgnoredStorage(options.storage))) as never
+  const checkLayers = options.storage === "byo" ? requireProvidedStorage : refuseIgnoredStorage(options.storage)
+  return Layer.provide(runner, Layer.effectDiscard(checkLayers)) as never
 }
 
 // -----------------------------------------------------------------------------

@@ -44,6 +44,15 @@ it.effect("the storage sql without a client fails the start, and says that a URL
     assert.match((yield* Effect.flip(Layer.build(layer))).message, /needs a SqlClient.*GOSSIP_DATABASE_URL/)
   }))
 
+it.effect("the storage byo fails the start if one of its layers is missing, and names that layer", () =>
+  Effect.gen(function*() {
+    const layer = Layer.provide(GossipCluster.layer<"leases">({ storage: "byo" } as never), node("a", 1))
+    const problemWith = (provided: Layer.Layer<never>) =>
+      Effect.map(Effect.flip(Layer.build(Layer.provide(layer, provided))), ({ message }) => message)
+    assert.include(yield* problemWith(MessageStorage.layerNoop), "byo needs a layer for RunnerStorage")
+    assert.include(yield* problemWith(RunnerStorage.layerMemory), "byo needs a layer for MessageStorage")
+  }))
+
 it.effect("a runner starts after another one of the same layer", () =>
   Layer.build(Layer.provide(runner("b", 2), runner("a", 1))))
 
