@@ -168,7 +168,7 @@ it("uses each exported module that has a layer", () => {
     .map(([name]) => name)
     .filter((name) => !new RegExp(`\\b${name}\\.(layer|Service)`).test(source))
   // the layers of `Gossip` and `GossipCluster` contain these
-  const ofGossip = ["Membership", "Replication", "SealedTransport"]
+  const contained = ["SealedTransport", "GossipRunnerStorage"]
   // `EntityTest` replaces the node, and all its own tests run under `TestClock`
-  assert.sameMembers(unused, [...ofGossip, "ClusterStatus", "GossipRunnerStorage", "EntityTest"])
+  assert.sameMembers(unused, [...contained, "EntityTest"])
 })
