@@ -21,13 +21,14 @@ const flags = {
       (nodes) => nodes >= limits.minimum && nodes <= limits.maximum,
       () => `a whole number from ${limits.minimum} to ${limits.maximum}`
     ),
-    Flag.withDescription(`Number of processes, ${limits.minimum} to ${limits.maximum}. Default: 8`),
+    Flag.withDescription(`Number of processes, ${limits.minimum} to ${limits.maximum}`),
     Flag.withDefault(8)
   ),
   protocol: Flag.Literals("protocol", Protocols.names).pipe(
     Flag.withAlias("p"),
     Flag.withDescription(`Default: ${Protocols.names[0]}`),
-    Flag.withDefault(Protocols.names[0])
+    // Give the default as an effect, because the help would otherwise repeat it, and exceed 80 columns.
+    Flag.withDefault(Effect.succeed(Protocols.names[0]))
   ),
   json: Flag.Boolean("json").pipe(
     Flag.withDescription("Prints JSON to stdout, and the diagram to stderr"),

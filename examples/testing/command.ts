@@ -135,7 +135,7 @@ const expected = "the text that a search prints after \"replay\", such as {\"see
 const flags = {
   seeds: Flag.Int("seeds").pipe(
     Flag.filter((seeds) => seeds >= 1 && seeds <= 10_000, () => "a whole number from 1 to 10000"),
-    Flag.withDescription("Maximum number of seeds, each with its own random faults. Default: 10"),
+    Flag.withDescription("Maximum number of seeds, each with its own random faults"),
     Flag.withDefault(10)
   ),
   replay: Flag.String("replay").pipe(

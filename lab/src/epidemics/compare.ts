@@ -29,7 +29,7 @@ export const command = Command.make(
       Flag.withDefault(false)
     ),
     eager: Flag.Boolean("eager").pipe(
-      Flag.withDescription("Whether rumor mongering pushes a new rumor before the next round; on by default"),
+      Flag.withDescription("Whether rumor mongering pushes a new rumor before the next round"),
       Flag.withDefault(true)
     ),
     timing: Flags.timing("asynchronous"),

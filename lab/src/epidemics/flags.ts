@@ -16,7 +16,7 @@ export const nodes = (initial: number) => int("nodes", "Nodes", 2, 100_000, init
 
 export const loss = Flag.Finite("loss").pipe(
   Flag.filter((loss) => loss >= 0 && loss <= 0.95, () => "a share from 0 to 0.95"),
-  Flag.withDescription("Share of datagrams that are lost: 0 to 0.95, 0 by default"),
+  Flag.withDescription("Share of datagrams that are lost: 0 to 0.95"),
   Flag.withDefault(0)
 )
 
@@ -30,14 +30,12 @@ export const aboutTimings =
 
 export const timing = (initial: Spread.Timing) =>
   Flag.Literals("timing", timings as ["synchronous", "asynchronous"]).pipe(
-    Flag.withDescription(
-      `${aboutTimings}; ${initial} by default`
-    ),
+    Flag.withDescription(aboutTimings),
     Flag.withDefault(initial)
   )
 
 export const selection = Flag.Literals("selection", Object.keys(Spread.selections) as [Spread.Selection]).pipe(
-  Flag.withDescription("How peers are chosen; uniform by default"),
+  Flag.withDescription("How peers are chosen"),
   Flag.withDefault("uniform" as Spread.Selection)
 )
 

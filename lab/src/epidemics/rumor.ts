@@ -53,19 +53,19 @@ export const command = Command.make(
     mode: Flag.Literals("mode", ["push", "pull", "pushPull"]).pipe(
       Flag.withDescription(
         "push: a node with the rumor tells a peer in each round. pull: each node asks a peer in each round. pushPull: " +
-          "both in one contact; push by default"
+          "both in one contact"
       ),
       Flag.withDefault("push")
     ),
     interest: Flag.Literals("interest", ["feedback", "blind"]).pipe(
       Flag.withDescription(
-        "Which contacts make a node lose interest: those with peers that had the rumor (feedback), or all (blind); feedback by default"
+        "Which contacts make a node lose interest: those with peers that had the rumor (feedback), or all (blind)"
       ),
       Flag.withDefault("feedback")
     ),
     stop: Flag.Literals("stop", ["counter", "coin"]).pipe(
       Flag.withDescription(
-        "Stop after k such contacts (counter), or after each with probability 1/k (coin); counter by default"
+        "Stop after k such contacts (counter), or after each with probability 1/k (coin)"
       ),
       Flag.withDefault("counter")
     ),
@@ -83,9 +83,7 @@ export const command = Command.make(
       Flag.withDefault(false)
     ),
     timing: Flag.Literals("timing", ["synchronous", "asynchronous", "both"]).pipe(
-      Flag.withDescription(
-        `${Flags.aboutTimings}; synchronous by default`
-      ),
+      Flag.withDescription(Flags.aboutTimings),
       Flag.withDefault("synchronous")
     ),
     selection: Flags.selection,

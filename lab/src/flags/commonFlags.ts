@@ -10,7 +10,7 @@ export const int = (name: string, about: string, minimum: number, maximum: numbe
       (value) => value >= minimum && value <= maximum,
       () => `a whole number from ${minimum} to ${maximum}`
     ),
-    Flag.withDescription(`${about}: ${minimum} to ${maximum}, ${initial} by default`),
+    Flag.withDescription(`${about}: ${minimum} to ${maximum}`),
     Flag.withDefault(initial)
   )
 

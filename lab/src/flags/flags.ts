@@ -61,7 +61,7 @@ export const oneOf = <A extends string>(names: ReadonlyArray<A>) => (text: strin
 export const hour = 3_600_000
 
 export const seed = Flag.String("seed").pipe(
-  Flag.withDescription("The source of all randomness. The same seed gives the same figures; lab by default"),
+  Flag.withDescription("The source of all randomness. The same seed gives the same figures"),
   Flag.withDefault("lab")
 )
 

@@ -36,7 +36,7 @@ const stall = (initial: Detection.Trial["stall"]) =>
   Flag.Literals("stall", ["process", "messages"]).pipe(
     Flag.withDescription(
       "What stalls: the whole process, as in a garbage collection; or what it sends and receives, while its timers " +
-        `run, as in the Lifeguard paper; ${initial} by default`
+        "run, as in the Lifeguard paper"
     ),
     Flag.withDefault(initial)
   )
@@ -64,8 +64,7 @@ const detection = Command.make(
   {
     protocol: Flag.Literals("protocol", Protocols.names).pipe(
       Flag.withDescription(
-        `The protocol: ${Protocols.names.map((name) => `${name} (${Protocols.get(name).about})`).join(", ")}; ` +
-          `${Protocols.names[0]} by default`
+        `The protocol: ${Protocols.names.map((name) => `${name} (${Protocols.get(name).about})`).join(", ")}`
       ),
       Flag.withDefault(Protocols.names[0])
     ),
@@ -76,7 +75,7 @@ const detection = Command.make(
     nodes: int("nodes", "Nodes of the cluster", 2, 1000, Detection.defaults.nodes),
     loss: Flag.Finite("loss").pipe(
       Flag.filter((loss) => loss >= 0 && loss <= 0.95, () => "a share from 0 to 0.95"),
-      Flag.withDescription("Share of packets that are lost: 0 to 0.95, 0 by default"),
+      Flag.withDescription("Share of packets that are lost: 0 to 0.95"),
       Flag.withDefault(0)
     ),
     paused: int("paused", "Nodes that stall now and then", 0, 999, Detection.defaults.paused),

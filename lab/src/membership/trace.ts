@@ -152,7 +152,7 @@ export const command = Command.make(
   "trace",
   {
     protocol: Flag.Literals("protocol", Protocols.names).pipe(
-      Flag.withDescription(`The membership protocol; ${Protocols.names[0]} by default`),
+      Flag.withDescription("The membership protocol"),
       Flag.withDefault(Protocols.names[0])
     ),
     seed

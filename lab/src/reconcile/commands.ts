@@ -27,7 +27,7 @@ export const command = Command.make(
       Flag.filter((share) => share >= 0 && share <= 1, () => "a share from 0 to 1"),
       Flag.withDescription(
         "Share of the differing keys that both replicas have, in different versions. Each other key is new at one " +
-          "replica: 0 to 1, 0 by default"
+          "replica: 0 to 1"
       ),
       Flag.withDefault(0)
     ),
