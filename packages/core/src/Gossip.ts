@@ -475,7 +475,7 @@ export const listen = <A, E, R, E2 = never, R2 = never>(
   stream: Stream.Stream<A, E, R>,
   handler: (element: A) => Effect.Effect<unknown, E2, R2>
 ): Effect.Effect<void, never, Scope.Scope | R | R2> =>
-  Effect.suspend(() => new Listeners(undefined, "a stream").start(stream, handler))
+  Effect.flatMap(Listeners.make(undefined, "a stream"), (listeners) => listeners.start(stream, handler))
 
 export { UseGossipProvideNode } from "./internal/application.ts"
 

@@ -8,6 +8,7 @@ export { encodeMessage, inspect, inspectMessages, Message, type Tag, tags } from
 export { rumorIdSize } from "./broadcast/internal/messages.ts"
 export { type Action, ActionObserver, type CustomAction } from "./internal/actions.ts"
 export { asApplication } from "./internal/application.ts"
+export { ReportDefect } from "./internal/defects.ts"
 export { magic } from "./internal/formatVersion.ts"
 export { advanceOneStep, TestkitAdvancesClock } from "./internal/timeLimits.ts"
 export { NodeObserver, type ObservedNode } from "./lifecycle/internal/layers.ts"

@@ -121,7 +121,6 @@ describe("a part that nothing uses", () => {
     ClusterBus: ClusterBus.layer(),
     RumorMongering: RumorMongering.layer(),
     ReplicaStore: ReplicaStore.layerMemory,
-    LeaseStore: LeaseStore.layerMemory,
     Discovery: Discovery.layerAddresses([]),
     StoreDiscovery: Layer.provide(StoreDiscovery.layer, LeaseStore.layerMemory),
     PeerSelection: PeerSelection.layerRing

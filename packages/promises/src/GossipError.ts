@@ -38,7 +38,8 @@ export class GossipError extends Error {
  * - `Stopped`: the node has been closed.
  * - `TimedOut`: a request of the socket.io adapter has not got all answers in time.
  * - `NotSettled`: in a simulation, a call still waits after the limit of virtual time.
- * - `Defect`: a bug in this library. Please report it.
+ * - `Defect`: in a simulation, a listener or a job has thrown, and `cause` is its exception. Otherwise a bug in this
+ *   library. Please report it.
  *
  * Rare failures have other codes, such as `AddressInUse` or `StoreFull`. Such a code is the `_tag` of the error's
  * `reason` in this library's interface for Effect.

@@ -26,6 +26,9 @@
  * Virtual time passes in the methods of the cluster, and while a call of a node waits, such as `limit` or `lock`.
  * Otherwise it stands still. So after a `publish`, call `advance` or `until` to let the message travel.
  *
+ * If a listener or a cron job throws or rejects, the next call of the cluster rejects with the code `Defect`, at the
+ * latest `close`. So a failed assertion in a listener fails the test.
+ *
  * **Gotchas**
  *
  * Only the nodes are simulated. The timers, the sockets and the `Date` of your application stay real. So do not fake
@@ -36,6 +39,7 @@
  */
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
@@ -45,7 +49,7 @@ import { setImmediate as nextTurn } from "node:timers/promises"
 import { GossipError } from "./GossipError.ts"
 import type { GossipNode } from "./GossipNode.ts"
 import { type Bridge, bridges, expectOptions, type Wait } from "./internal/bridge.ts"
-import { invalidOption, toError } from "./internal/errors.ts"
+import { invalidOption, messageOf, toError } from "./internal/errors.ts"
 import * as Features from "./internal/features.ts"
 import * as Logging from "./internal/logging.ts"
 import { makeNode } from "./internal/node.ts"
@@ -70,6 +74,12 @@ export interface SimulateOptions<Names extends ReadonlyArray<string> = ReadonlyA
   readonly startTime?: Date | undefined
   /** A call of a node, or `until`, fails with the code `NotSettled` after waiting for this time. Default: 60,000. */
   readonly atMost?: number | undefined
+  /**
+   * Whether the test continues if a listener or a cron job throws or rejects, as a real node would. By default, the
+   * next call of the cluster fails with the code `Defect`. A `GossipError` never counts, and neither does the exception
+   * of a job whose signal has aborted. Default: false.
+   */
+  readonly allowDefects?: boolean | undefined
 }
 
 /**
@@ -139,7 +149,7 @@ export interface SimulatedCluster<Names extends ReadonlyArray<string> = Readonly
 export const simulate = async <const Names extends ReadonlyArray<string>>(
   options: SimulateOptions<Names>
 ): Promise<SimulatedCluster<Names>> => {
-  expectOptions("simulate", options, ["nodes", "maps", "logger", "seed", "startTime", "atMost"])
+  expectOptions("simulate", options, ["nodes", "maps", "logger", "seed", "startTime", "atMost", "allowDefects"])
   const { atMost = 60_000, logger = onlyErrors, maps, seed, startTime = new Date("2030-01-01T00:00Z") } = options
   if (!Array.isArray(options.nodes)) {
     throw invalidOption("the option nodes must be a list of names, such as [\"a\", \"b\"]")
@@ -161,10 +171,13 @@ export const simulate = async <const Names extends ReadonlyArray<string>>(
     return exit.value
   }
   const time = new TimeKeeper((milliseconds) => run(TestClock.adjust(milliseconds)), atMost)
+  const failure = new Failure()
 
   let closing: Promise<void> | undefined
   const close = (): Promise<void> => {
-    closing ??= time.control(() => run(Scope.close(scope, Exit.void)))
+    // After a defect, the close of the simulation dies. Ignore that, because `failure` reports each defect only once.
+    const closeAll = Effect.catchCauseIf(Scope.close(scope, Exit.void), () => failure.hasOccurred, () => Effect.void)
+    closing ??= failure.guard(() => time.control(() => run(closeAll)))
     return closing
   }
 
@@ -178,14 +191,16 @@ export const simulate = async <const Names extends ReadonlyArray<string>>(
       seed,
       gossip: () => ({ seeds }),
       layer: Features.layer(maps),
+      allowDefects: options.allowDefects,
       minimumLogLevel: "Info"
     }))
+    failure.watch(simulation)
     /** Runs an operation of the simulation, which advances the clock by itself if it needs to. */
     const perform = <A, E>(operation: Effect.Effect<A, E>): Promise<A> => time.control(() => run(operation))
 
     /** The bridge of the latest process of each node. */
     const latestBridges = new Map<string, Bridge | undefined>()
-    const crashWith = (operation: typeof simulation.crash) => async (node: NodeOrName) => {
+    const crashWith = async (operation: typeof simulation.crash, node: NodeOrName) => {
       await perform(operation(nameOf(node)))
       // The layers of a crashed node still wait for its jobs before they close, but its methods must fail at once.
       latestBridges.get(nameOf(node))?.stop()
@@ -209,25 +224,28 @@ export const simulate = async <const Names extends ReadonlyArray<string>>(
     const nodes: Array<GossipNode> = []
     for (const name of options.nodes) nodes.push(await connect(name))
 
+    const start = async (name: string) => {
+      seeds = simulation.running()
+      const isKnown = simulation.nodes.some((node) => node.name === name)
+      await perform(isKnown ? simulation.start(name) : simulation.join(name))
+      return connect(name)
+    }
+
     return {
       nodes: nodes as unknown as SimulatedCluster<Names>["nodes"],
       now: () => new Date(clock.currentTimeMillisUnsafe()),
-      advance: async (milliseconds) => perform(simulation.advance(checkDuration("the time to advance", milliseconds))),
+      advance: (milliseconds) =>
+        failure.guard(() => perform(simulation.advance(checkDuration("the time to advance", milliseconds)))),
       until: async (condition, options) => {
         expectOptions("until", options, ["atMost"])
         const limit = checkDuration("the option atMost", options?.atMost ?? atMost)
-        return time.until("the condition of until", condition, limit)
+        return time.until("the condition of until", () => failure.guard(condition), limit)
       },
-      partition: (group) => perform(Effect.asVoid(simulation.partition(group.map(nameOf)))),
-      heal: () => perform(simulation.heal),
-      crash: crashWith(simulation.crash),
-      kill: crashWith(simulation.kill),
-      start: async (name) => {
-        seeds = simulation.running()
-        const isKnown = simulation.nodes.some((node) => node.name === name)
-        await perform(isKnown ? simulation.start(name) : simulation.join(name))
-        return connect(name)
-      },
+      partition: (group) => failure.guard(() => perform(Effect.asVoid(simulation.partition(group.map(nameOf))))),
+      heal: () => failure.guard(() => perform(simulation.heal)),
+      crash: (node) => failure.guard(() => crashWith(simulation.crash, node)),
+      kill: (node) => failure.guard(() => crashWith(simulation.kill, node)),
+      start: (name) => failure.guard(() => start(name)),
       close,
       [Symbol.asyncDispose]: close
     }
@@ -254,6 +272,39 @@ const layerWorld = (startTime: Date, seed: string | number | undefined) =>
     Layer.provide(Layer.effectDiscard(TestClock.setTime(startTime.getTime()))),
     Layer.provideMerge(TestClock.layer())
   )
+
+// -----------------------------------------------------------------------------
+// defects
+// -----------------------------------------------------------------------------
+
+/**
+ * Passes the first defect of a simulation to the test. Only one call rejects with it, so that a `close` in a `finally`
+ * block does not replace the first error.
+ */
+class Failure {
+  hasOccurred = false
+  #unreported: GossipError | undefined
+
+  watch(simulation: Pick<Simulation.Simulation, "failure">): void {
+    Effect.runFork(simulation.failure).addObserver((exit) => {
+      if (Exit.isSuccess(exit)) return
+      const error = Cause.squash(exit.cause)
+      const cause = error instanceof Simulation.SimulationError ? error.cause : error
+      this.hasOccurred = true
+      this.#unreported = new GossipError("Defect", messageOf(error), { cause })
+    })
+  }
+
+  /** Runs a call of the cluster. If a defect is waiting at its end, rejects with that defect instead of its outcome. */
+  async guard<A>(call: () => A | PromiseLike<A>): Promise<A> {
+    const [outcome] = await Promise.allSettled([(async () => call())()])
+    const defect = this.#unreported
+    this.#unreported = undefined
+    if (defect !== undefined) throw defect
+    if (outcome.status === "rejected") throw outcome.reason
+    return outcome.value
+  }
+}
 
 // -----------------------------------------------------------------------------
 // virtual time

@@ -32,6 +32,7 @@
 import type * as Address from "@effect-gossip/core/Address"
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/Gossip"
+import { ReportDefect } from "@effect-gossip/core/internal/testing"
 import type { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import type * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
 import type * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
@@ -56,6 +57,7 @@ import type * as KeyValueStore from "effect/persistence/KeyValueStore"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Fault from "./Fault.ts"
+import * as Defects from "./internal/defects.ts"
 import * as FaultInjection from "./internal/faults/faultInjection.ts"
 import * as Checks from "./internal/simulation/checks.ts"
 import { InvalidOption, NotReached, NotRunning, type SimulationError, Violated } from "./internal/simulation/errors.ts"
@@ -114,7 +116,14 @@ export interface Options<R = never, E = never> {
   readonly hosts?: { readonly [name: string]: Host } | undefined
   /** Whether all nodes start at the beginning. Default: true. */
   readonly start?: boolean | undefined
-  /** Minimum log level for the nodes. Default: `None`. */
+  /**
+   * Whether the run continues after a defect in a node, as the node would in production. Set it to test supervision.
+   *
+   * By default, the first defect ends the run with `Defect`. An example is an exception or a failed assertion in a
+   * listener, a job, a handler or a protocol. A typed error is no defect. Default: false.
+   */
+  readonly allowDefects?: boolean | undefined
+  /** Minimum log level for the nodes. The report of a failed run shows their warnings at any level. Default: `None`. */
   readonly minimumLogLevel?: LogLevel.LogLevel | undefined
   /**
    * Whether the trace includes membership changes from the start of the simulation. By default, membership changes are
@@ -442,8 +451,8 @@ export interface Simulation<in R = never> {
   readonly traceHash: () => string
 
   /**
-   * An effect that never succeeds. It fails if an injected fault cannot be started or ended, or if an observer throws.
-   * {@link run} watches this effect for a failure.
+   * An effect that never succeeds. It fails if a node has a defect, if an injected fault cannot be started or ended, or
+   * if an observer throws. {@link run} watches this effect for a failure.
    */
   readonly failure: Effect.Effect<never, SimulationError>
 }
@@ -454,6 +463,7 @@ export interface Simulation<in R = never> {
 
 /**
  * Makes a simulation on the {@link SimulatedNetwork} in the context. When the scope closes, the running nodes crash.
+ * The close dies with a `SimulationError` if a node has had a defect. To learn of a defect earlier, watch `failure`.
  *
  * Most tests use {@link run} or `it.simulation`, which also create the network.
  *
@@ -463,7 +473,12 @@ export interface Simulation<in R = never> {
 export const make = <R = never, E = never>(
   options: Options<R, E>
 ): Effect.Effect<Simulation<R>, SimulationError, SimulatedNetwork.SimulatedNetwork | Scope.Scope> =>
-  Effect.flatMap(build(options), ({ simulation, startNodes }) => Effect.as(startNodes, simulation))
+  Effect.gen(function*() {
+    const { checkDefects, simulation, startNodes } = yield* build(options)
+    yield* Effect.addFinalizer(() => Effect.orDie(checkDefects))
+    yield* startNodes
+    return simulation
+  })
 
 /**
  * Gives all nodes the same instance of a layer. The instance survives crashes, and ends with the simulation.
@@ -506,6 +521,15 @@ const build = Effect.fnUntraced(function*<R, E>(
   const failure = yield* Deferred.make<never, SimulationError>()
   const onFailure = (cause: Cause.Cause<SimulationError>) => Deferred.doneUnsafe(failure, Effect.failCause(cause))
   const onDefect = (defect: unknown) => onFailure(Cause.die(defect))
+  let firstDefect: SimulationError | undefined
+  const reporterOf = (node: string | undefined) =>
+    Defects.makeReporter(() => ({ node, at: network.now() }), (error) => {
+      if (options.allowDefects === true) return
+      firstDefect ??= error
+      onFailure(Cause.fail(error))
+    })
+  /** Fails if a node has had a defect. */
+  const checkDefects = Effect.suspend(() => firstDefect === undefined ? Effect.void : Effect.fail(firstDefect))
   const trace = new Trace(network, virtualTime, onDefect)
   trace.recorder = observer
   if (observer !== undefined) yield* trace.observe(observer)
@@ -546,7 +570,7 @@ const build = Effect.fnUntraced(function*<R, E>(
     return yield* fiber.pollUnsafe()!
   })
 
-  const nodes = yield* Nodes.make(options, network, timing, trace, onDefect, join)
+  const nodes = yield* Nodes.make(options, network, timing, trace, { onDefect, reporterOf }, join)
   const faults = yield* FaultInjection.make(nodes, network, timing, trace, onFailure)
   const metrics = Context.make(Metric.MetricRegistry, nodes.registry)
 
@@ -679,7 +703,7 @@ const build = Effect.fnUntraced(function*<R, E>(
     ? Effect.void
     // Start the nodes concurrently, because the application in one node may wait for another node.
     : Effect.forEach(nodes.all, ({ info }) => nodes.start(info.name), { concurrency: "unbounded", discard: true })
-  return { simulation, nodes, trace, faults, startNodes, watchdog }
+  return { simulation, nodes, trace, faults, startNodes, watchdog, checkDefects, reporterOf }
 })
 
 // -----------------------------------------------------------------------------
@@ -705,7 +729,7 @@ const noProgram = () => Effect.void
  *
  * After the nodes have started, the program runs while the configured faults are injected. When the program and all
  * faults have ended, the run continues for the time `settle`, so that all invariants can be checked. The first
- * violation of an invariant ends the run.
+ * violation of an invariant ends the run, and so does the first defect in a node.
  *
  * @category running
  * @since 0.1.0
@@ -751,7 +775,8 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
   const interval = yield* positive("checkEvery", checkEvery)
   const nodesScope = yield* Scope.make()
   const { nodes, trace, value } = yield* Effect.gen(function*() {
-    const { faults: injection, nodes, simulation, startNodes, trace, watchdog } = yield* build(options, observer)
+    const built = yield* build(options, observer)
+    const { checkDefects, faults: injection, nodes, reporterOf, simulation, startNodes, trace, watchdog } = built
     if (options.atMost === undefined) yield* Effect.forkScoped(watchdog, { startImmediately: true })
     const checks = yield* Checks.start(simulation, invariants, interval, trace)
     // inject the faults scheduled for time 0 before the nodes start, except for faults that need a running process
@@ -761,7 +786,11 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
       yield* simulation.inject(faults.filter(isInitial))
       yield* startNodes
       yield* simulation.inject(faults.filter((fault) => !isInitial(fault)))
-      const value = yield* Effect.scoped(program(simulation))
+      const value = yield* Effect.provideService(
+        Effect.scoped(program(simulation)),
+        ReportDefect,
+        reporterOf(undefined)
+      )
       // Advance to the end of the last fault. In the meantime, a deploy can inject a further fault that ends later, so
       // repeat this until the end no longer changes.
       for (let end: number | undefined; end !== injection.endsAt();) {
@@ -774,10 +803,15 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
       yield* checks.final
       return value
     })
-    const value = yield* Effect.ensuring(
-      Effect.raceFirst(done, Effect.raceFirst(Deferred.await(checks.violation), simulation.failure)),
+    // A node reports a defect in the middle of its work. Yield, so that the nodes do not close before that work has ended.
+    const failure = Effect.tapError(simulation.failure, () => Effect.yieldNow)
+    const exit = yield* Effect.ensuring(
+      Effect.exit(Effect.raceFirst(done, Effect.raceFirst(Deferred.await(checks.violation), failure))),
       Effect.sync(() => trace.record({ _tag: "RunEnded" }))
     )
+    // The program may have ended at the same moment. The defect comes first, because it may have made the program fail.
+    yield* checkDefects
+    const value = yield* exit
     return { value, nodes, trace }
   }).pipe(
     Effect.provideService(SimulatedNetwork.SimulatedNetwork, network),

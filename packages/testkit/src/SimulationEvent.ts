@@ -67,6 +67,8 @@ export type ApplicationEvent =
   }
   /** `outcome` describes the result or the error. It is empty if the action has no result. */
   | { readonly _tag: "ActionEnded"; readonly id: number; readonly isFailure: boolean; readonly outcome: string }
+  /** A node has logged a warning or an error. The option `minimumLogLevel` does not affect this event. */
+  | { readonly _tag: "Logged"; readonly node: string; readonly isError: boolean; readonly text: string }
   /** The program has failed, for example at an assertion. */
   | { readonly _tag: "Failed"; readonly problem: string }
 

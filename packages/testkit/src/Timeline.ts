@@ -111,6 +111,7 @@ const defaultWindow = ({ end, faults, steps, violations, whole }: Models.Model):
 
 /**
  * Returns the last 30 steps of a run as lines of text: the actions of the application, the faults and the failure.
+ * The last 10 different warnings and errors that the nodes have logged appear among them.
  *
  * @category drawing
  * @since 0.1.0

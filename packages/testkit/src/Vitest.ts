@@ -1,7 +1,7 @@
 /**
  * Vitest tests that run a simulation: Effect's `it`, with `it.simulation`.
  *
- * A failed test prints its seed, its faults, its last steps and a command that runs it again. If
+ * A failed test prints its seed, its faults, its last steps and warnings, and a command that runs it again. If
  * `@effect/platform-node` is installed, it also writes a picture of the run to `.vitest/timelines`.
  *
  * **When to use**
@@ -51,6 +51,8 @@ import type * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import type { TestContext } from "vitest"
 import * as Fault from "./Fault.ts"
+import { nodesOf } from "./internal/simulation/nodes.ts"
+import { startRecording } from "./internal/simulation/search.ts"
 import * as Simulation from "./Simulation.ts"
 import * as Timeline from "./Timeline.ts"
 
@@ -195,19 +197,22 @@ const runOnce = async (
   program: AnyProgram,
   context: TestContext
 ): Promise<void> => {
-  const replay = Simulation.formatReplay({ seed: options.seed ?? 0, faults: options.faults ?? [] })
+  const attempt = { seed: options.seed ?? 0, faults: options.faults ?? [] }
+  const title = context.task.name
+  const report = (cause: Cause.Cause<unknown>, timeline: Timeline.Timeline) => {
+    const problem = `${describe(cause, options)}\n\n${Timeline.text(timeline)}`
+    return failure(problem, Simulation.formatReplay(attempt), timeline, cause, context)
+  }
   if (options.clock === "TestClock") {
-    const exit = await Effect.runPromiseExit(
-      Effect.provide(Simulation.runEffect(options, program), TestClock.layer())
-    )
-    if (Exit.isFailure(exit)) throw await failure(describe(exit.cause, options), replay, undefined, exit.cause, context)
+    // Record the first run, because a second run with promises might not fail in the same way.
+    const { finish, observer } = startRecording(attempt, { title, nodes: nodesOf(options.nodes) })
+    const run = Simulation.runEffect({ trace: true, ...options }, program, observer)
+    const exit = await Effect.runPromiseExit(Effect.provide(run, TestClock.layer()))
+    if (Exit.isFailure(exit)) throw await report(exit.cause, finish(exit))
     return
   }
   const exit = Simulation.run({ trace: true, ...options }, program)
-  if (Exit.isSuccess(exit)) return
-  const { timeline } = Simulation.record({ ...options, title: context.task.name }, program)
-  const problem = `${describe(exit.cause, options)}\n\n${Timeline.text(timeline)}`
-  throw await failure(problem, replay, timeline, exit.cause, context)
+  if (Exit.isFailure(exit)) throw await report(exit.cause, Simulation.record({ ...options, title }, program).timeline)
 }
 
 // -----------------------------------------------------------------------------
@@ -231,7 +236,7 @@ const describe = (cause: Cause.Cause<unknown>, { faults = [], seed = 0 }: Simula
 const failure = async (
   problem: string,
   replay: string,
-  timeline: Timeline.Timeline | undefined,
+  timeline: Timeline.Timeline,
   cause: Cause.Cause<unknown>,
   context: TestContext
 ): Promise<Error> => {
@@ -241,15 +246,13 @@ const failure = async (
     "",
     `replay: ${replayVariable}=${quote(replay)} vitest run ${task.file.name} -t ${quote(patternOf(task))}`
   ]
-  if (timeline !== undefined) {
-    const svg = Timeline.svg(timeline)
-    const path = await writeTimeline(`${task.file.name} ${task.name}`, svg)
-    if (path !== undefined) lines.push(`timeline: ${path}`)
-    await context.annotate(
-      `timeline of the failed run${path === undefined ? "" : `: ${path}`}`,
-      { contentType: "image/svg+xml", body: svg, bodyEncoding: "utf-8" }
-    )
-  }
+  const svg = Timeline.svg(timeline)
+  const path = await writeTimeline(`${task.file.name} ${task.name}`, svg)
+  if (path !== undefined) lines.push(`timeline: ${path}`)
+  await context.annotate(
+    `timeline of the failed run${path === undefined ? "" : `: ${path}`}`,
+    { contentType: "image/svg+xml", body: svg, bodyEncoding: "utf-8" }
+  )
   return new Error(lines.join("\n"), { cause: Cause.squash(cause) })
 }
 

@@ -1,7 +1,9 @@
 /** Connects the state machine of the broadcast protocol to a node, and makes the service `Broadcast`. */
+import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { ReportDefect } from "../internal/defects.ts"
 import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { Lifecycle } from "../lifecycle/Lifecycle.ts"
 import { Kernel, type KernelAttached, type KernelProtocol } from "../node/kernel.ts"
@@ -77,6 +79,7 @@ export const make = Effect.fnUntraced(
     const lifecycle = yield* Lifecycle
     const clock = yield* Clock.Clock
     const fork = Effect.runForkWith(yield* Effect.context<never>())
+    const reportDefect = yield* ReportDefect
     const selection = Option.getOrUndefined(yield* Effect.serviceOption(PeerSelection))
     const strategies = yield* builtInStrategies
     const subscriptions = new Map<string, Subscription>()
@@ -91,6 +94,7 @@ export const make = Effect.fnUntraced(
         subscriptions.get(rumor.topic)?.onRumor(rumor)
       } catch (defect) {
         node.drop("SubscriberDefect")
+        reportDefect(`the subscriber of topic ${rumor.topic}`, Cause.die(defect))
         fork(Effect.logError(`the subscriber of topic ${rumor.topic} failed with a defect`, defect))
       }
     }

@@ -14,6 +14,7 @@ import { constVoid } from "effect/Function"
 import * as Predicate from "effect/Predicate"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import { ReportDefect } from "./defects.ts"
 import { monotonicMillis } from "./monotonicTime.ts"
 
 /** Length of a window of the log's rate limit, in milliseconds. */
@@ -78,13 +79,19 @@ const CurrentListener = Context.Reference<Listener | undefined>(
 export class Listeners {
   readonly #annotations: Record<string, unknown>
   readonly #source: string
+  readonly #reportDefect: ReportDefect
   readonly #limit = makeLogLimit()
 
   /**
    * @param node the name of the node, if it is known
    * @param source names the service in log lines, such as "map app/Flags"
    */
-  constructor(node: string | undefined, source: string) {
+  static make(node: string | undefined, source: string): Effect.Effect<Listeners> {
+    return Effect.map(ReportDefect, (reportDefect) => new Listeners(node, source, reportDefect))
+  }
+
+  private constructor(node: string | undefined, source: string, reportDefect: ReportDefect) {
+    this.#reportDefect = reportDefect
     this.#annotations = node === undefined ? {} : { node }
     this.#source = source
   }
@@ -103,6 +110,7 @@ export class Listeners {
     return Effect.suspend(() => {
       const listener: Listener = { isHandling: false, isClosed: false }
       const onFailure = (element: A, cause: Cause.Cause<E>) => {
+        this.#reportDefect(`a listener of ${this.#source}`, cause)
         const text = `a listener of ${this.#source} has failed, and continues with the next event. ` +
           "Handle the error in the listener"
         return this.#limit(this.#logError(text, cause, describe(element)))
@@ -127,6 +135,7 @@ export class Listeners {
    */
   #reportEnd(listener: Listener, cause: Cause.Cause<unknown>): Effect.Effect<void> {
     if (listener.isClosed && Cause.hasInterruptsOnly(cause)) return Effect.void
+    this.#reportDefect(`a listener of ${this.#source}`, cause)
     return this.#logError(`a listener of ${this.#source} has ended, and gets no further events`, cause, {})
   }
 

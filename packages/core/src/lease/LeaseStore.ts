@@ -10,9 +10,8 @@
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import type * as Layer from "effect/Layer"
+import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
-import { layerPart } from "../internal/parts.ts"
 import type { LeaseError, LeaseStoreFailed } from "./errors.ts"
 import { maxRecordSize } from "./internal/store/leaseTable.ts"
 
@@ -101,4 +100,7 @@ export const makeMemory: Effect.Effect<LeaseStore["Service"]> = Effect.sync(() =
  * @category layers
  * @since 0.1.0
  */
-export const layerMemory: Layer.Layer<LeaseStore> = layerPart(LeaseStore, "LeaseStore", makeMemory)
+export const layerMemory: Layer.Layer<LeaseStore> =
+  // Unlike other parts, this layer never warns that it is unused. A test provides it outside its nodes, and may let any
+  // time pass before it starts them.
+  Layer.effect(LeaseStore, makeMemory)

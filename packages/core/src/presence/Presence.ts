@@ -54,6 +54,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Formatter from "effect/Formatter"
@@ -65,6 +66,7 @@ import type * as Stream from "effect/Stream"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
 import { type Binary, binary, shorten } from "../internal/binary.ts"
 import { fromText, toText } from "../internal/bytes.ts"
+import { ReportDefect } from "../internal/defects.ts"
 import type { Ended, GaveUp, GossipError } from "../internal/errors.ts"
 import { ClusterName } from "../internal/fields.ts"
 import { Listeners } from "../internal/listeners.ts"
@@ -414,7 +416,7 @@ const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
 
   const service = serviceId(name)
   const parts = { ...running, name, service, node, settings, keys: binary(options.key), values: binary(options.value) }
-  const readers = makeReaders(parts, options.group)
+  const readers = makeReaders(parts, options.group, yield* ReportDefect)
   const subscriptions = new Subscriptions<SlotChange>()
   yield* subscriptions.endWith(node.failure)
   const groups = new Groups(readers, yield* Effect.scope)
@@ -445,7 +447,7 @@ const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
   })))
 
   const reads = makeReads(parts, readers, subscriptions, groups)
-  const listeners = new Listeners(node.id, `presence ${name}`)
+  const listeners = yield* Listeners.make(node.id, `presence ${name}`)
   const presence: Presence<K, V, G> = {
     ...reads,
     ...yield* makeWrites(parts),
@@ -493,7 +495,11 @@ const decoder = <K, V>({ keys, name, node, values }: Parts<K, V>) => {
 }
 
 /** Returns the functions that convert slots, which hold encoded entries, to the values of the application. */
-const makeReaders = <K, V, G>(parts: Parts<K, V>, group: ((key: K, value: V) => G | undefined) | undefined) => {
+const makeReaders = <K, V, G>(
+  parts: Parts<K, V>,
+  group: ((key: K, value: V) => G | undefined) | undefined,
+  reportDefect: ReportDefect
+) => {
   const { name, node } = parts
   const read = decoder(parts)
   const readable = (slot: Slot | undefined) => slot && Result.getOrUndefined(read(slot))
@@ -510,6 +516,7 @@ const makeReaders = <K, V, G>(parts: Parts<K, V>, group: ((key: K, value: V) => 
     try {
       return entry && group?.(entry.key, entry.value)
     } catch (error) {
+      reportDefect(`the function \`group\` of presence ${name}`, Cause.die(error))
       const text = `an entry of ${slot.owner} in ${name} is in no group, because the function \`group\` has thrown`
       node.warn(`GroupFailed ${name}`, `${text}: ${shorten(String(error))}`)
       return undefined

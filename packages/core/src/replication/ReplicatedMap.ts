@@ -488,7 +488,7 @@ const make = Effect.fnUntraced(function*<K, V>(
 
   const synced = collection.gate.guards(settings.waitForSync)
   const changes = synced.stream(subscriptions.stream(changedKeys, (events) => Effect.succeed(readEvents(events))))
-  const listeners = new Listeners(node.id, `map ${id}`)
+  const listeners = yield* Listeners.make(node.id, `map ${id}`)
   const attributes = { map: id }
   const map: ReplicatedMap<K, V> = {
     awaitSynced: collection.gate.awaitSynced,

@@ -39,6 +39,7 @@
  *
  * @since 0.1.0
  */
+import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -61,6 +62,7 @@ import { fireAndForgetPrefix } from "../broadcast/fireAndForget.ts"
 import { isFireAndForget, TopicName } from "../broadcast/protocol.ts"
 import { type Rumor, Strategy } from "../broadcast/Strategy.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
+import { ReportDefect } from "../internal/defects.ts"
 import type { Broken, Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { expectEffect, Listeners, makeLogLimit } from "../internal/listeners.ts"
 import { boolean, decode, duration, integer } from "../internal/optionSchema.ts"
@@ -360,7 +362,8 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
     blockPublishers: (effect) => fork(withBackPressure(effect))
   })
   const attributes = { topic }
-  const listeners = new Listeners(node.id, `topic ${topic}`)
+  const listeners = yield* Listeners.make(node.id, `topic ${topic}`)
+  const reportDefect = yield* ReportDefect
   const limitGapWarnings = makeLogLimit()
   let published = 0
 
@@ -374,6 +377,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
       channels.deliver(rumor)
     } catch (defect) {
       node.drop("SubscriberDefect")
+      reportDefect(`the subscriber of topic ${topic}`, Cause.die(defect))
       fork(Effect.logError(`the subscriber of topic ${topic} failed with a defect`, defect))
       channels.reportGap(rumor.localPublishTime, "Defect")
     }

@@ -14,7 +14,7 @@
  * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries.
  * `lossDetector.ts` decides when that is necessary.
  */
-import { makeLogLimit } from "@effect-gossip/core/internal"
+import { makeLogLimit, ReportDefect } from "@effect-gossip/core/internal"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Presence from "@effect-gossip/core/presence/Presence"
 import * as Topic from "@effect-gossip/core/topic/Topic"
@@ -161,6 +161,7 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   const { id: name } = yield* membership.self
   const { channel } = self
   const detector = new LossDetector()
+  const reportDefect = yield* ReportDefect
   const isOther = (node: string, sender: Sender) =>
     sender.channel === channel && (sender.id !== self.id || node !== name)
   const start = <X>(task: Effect.Effect<unknown, X>) =>
@@ -169,6 +170,7 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   const apply = (handle: (isNew: boolean) => Effect.Effect<unknown, E | Cause.TimeoutError>) =>
     Effect.catchCause(Effect.suspend(() => handle(detector.isNew(now()))), (cause) => {
       detector.markMissed()
+      reportDefect(`an invalidation of ${channel}`, cause)
       return Effect.logWarning(`could not apply an invalidation to ${channel}. The node tries again`, cause)
     })
 

@@ -2,6 +2,7 @@
  * Shows one type of durable entities in metrics, spans and the status. The ids of single entities appear only in spans
  * and in the log.
  */
+import { ReportDefect } from "@effect-gossip/core/internal"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
@@ -44,6 +45,7 @@ export const make = Effect.fnUntraced(function*(
 ) {
   const clock = yield* Clock
   const node = yield* CurrentNode
+  const reportDefect = yield* ReportDefect
   const context = yield* Effect.context<never>()
   const countOverdue = yield* overdue.add(type)
   const totals = { commits: 0, commitMillis: 0, refusedWrites: 0 }
@@ -103,6 +105,7 @@ export const make = Effect.fnUntraced(function*(
     })
 
   return {
+    reportDefect,
     /** Counts the answer of the store to a write. `askedAt` is a time of the monotonic clock. */
     onWrite: (isWritten: boolean, askedAt: number): void => {
       if (!isWritten) {

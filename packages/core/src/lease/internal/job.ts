@@ -4,7 +4,8 @@
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
-import type * as Exit from "effect/Exit"
+import * as Exit from "effect/Exit"
+import * as Predicate from "effect/Predicate"
 import { describe } from "../../internal/causes.ts"
 
 /** An effect, or a function that returns an effect or a promise. */
@@ -17,23 +18,41 @@ export type Job<Input, A, E, R> =
  *
  * An interruption stops an effect, but it cannot stop a promise. So this function waits for a promise even if its
  * fiber is interrupted, and `onEnd` gets the real outcome of that promise. The caller must abort the job's signal.
+ *
+ * `reportDefect` gets the job's defect, or the rejection of its promise. It gets nothing once the signal has aborted,
+ * because throwing is the usual way in which a job stops.
  */
-export const runJob = <Input, A, E, R, B, E2>(
+export const runJob = <Input extends { readonly signal: { readonly aborted: boolean } }, A, E, R, B, E2>(
   job: Job<Input, A, E, R>,
   input: Input,
+  reportDefect: (cause: Cause.Cause<unknown>) => void,
   onEnd: (exit: Exit.Exit<A, E | Cause.UnknownError>) => Effect.Effect<B, E2>
 ): Effect.Effect<B, E2, R> =>
   Effect.uninterruptibleMask((restore) => {
+    const report = (cause: Cause.Cause<unknown>) => {
+      if (!input.signal.aborted) reportDefect(cause)
+    }
+    const toFailure = (reason: unknown) => {
+      if (!isGossipError(reason)) report(Cause.die(reason))
+      return new Cause.UnknownError(reason, `the job has failed: ${describe(reason)}`)
+    }
     const run = Effect.suspend((): Effect.Effect<A, E | Cause.UnknownError, R> => {
       const work = Effect.isEffect(job) ? job : job(input)
       if (Effect.isEffect(work)) return Effect.tap(restore(work), awaitIfPromise)
       // oxlint-disable-next-line determinism/same-every-run -- the promise belongs to the application
       return Effect.tryPromise({ try: () => Promise.resolve(work), catch: toFailure })
     })
-    return Effect.flatMap(Effect.exit(run), onEnd)
+    return Effect.flatMap(Effect.exit(run), (exit) => {
+      if (Exit.isFailure(exit)) report(exit.cause)
+      return onEnd(exit)
+    })
   })
 
-const toFailure = (reason: unknown) => new Cause.UnknownError(reason, `the job has failed: ${describe(reason)}`)
+/**
+ * A promise has no typed errors, so a `GossipError` takes their place. This function compares the name, because the
+ * package with promises has its own class.
+ */
+const isGossipError = (error: unknown): boolean => Predicate.hasProperty(error, "name") && error.name === "GossipError"
 
 /**
  * If the result of an effect is a promise, as with `Effect.sync(async () => ...)`, waits for that promise. A rejection

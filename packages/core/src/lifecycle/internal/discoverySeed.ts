@@ -14,6 +14,7 @@ import * as Option from "effect/Option"
 import * as Random from "effect/Random"
 import { type Address, fromStringOption, isNumeric } from "../../Address.ts"
 import { describe } from "../../internal/causes.ts"
+import { ReportDefect } from "../../internal/defects.ts"
 import { makeWarn } from "../../internal/warnings.ts"
 import type { Discovery } from "../../membership/Discovery.ts"
 import { InvalidSeed } from "../../membership/errors.ts"
@@ -28,6 +29,7 @@ const nameTimeout = 3000
 const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: string) {
   const transport = yield* Transport
   const warn = yield* makeWarn({ address: transport.address })
+  const reportDefect = yield* ReportDefect
   const readyNodes = new ReadyNodes()
   const self = { name, hasBeenReady: () => readyNodes.hasBeenReady() && !readyNodes.hasLeft() }
   const registration = yield* discovery.register(transport.address, self)
@@ -47,6 +49,7 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: 
     Effect.flatMap((seeds) => Effect.forEach(seeds.slice(0, maxAddresses), resolve, { concurrency: 16 })),
     Effect.map((found) => Array.prepend(found.flat(), transport.address)),
     Effect.catchCause((failure) => {
+      reportDefect("the discovery", failure)
       const cause = Cause.squash(failure)
       warn("lookup", `the discovery of other nodes has failed: ${describe(cause)}`)
       return Effect.fail(new TransportError({ reason: new Unreachable({ address: discoverySeed, cause }) }))

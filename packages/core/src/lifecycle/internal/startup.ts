@@ -2,10 +2,12 @@
  * Runs the start of a node. Creates its `Readiness`, and keeps the node unready until `joinCheck.ts` decides that the
  * node has joined its cluster, or may go on alone.
  */
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
 import { currentBuilds, started } from "../../internal/application.ts"
+import { ReportDefect } from "../../internal/defects.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { Kernel } from "../../node/kernel.ts"
 import type * as Readiness from "../../node/Readiness.ts"
@@ -34,6 +36,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   readyNodes.hasBeenReady = readiness.hasBeenReadyUnsafe
   readyNodes.hasLeft = () => membership.getUnsafe(node.id)?.status === "Left"
   const joined = Latch.makeUnsafe()
+  const reportDefect = yield* ReportDefect
   const listeners = new Set<Listener>()
   let hasJoined = false
   let refusal: string | undefined
@@ -46,6 +49,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     try {
       listener(refusal)
     } catch (defect) {
+      reportDefect("a listener of Lifecycle.onRefusal", Cause.die(defect))
       node.warn("refusal listener", `a listener of Lifecycle.onRefusal has a defect: ${String(defect)}`)
     }
   }

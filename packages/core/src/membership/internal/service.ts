@@ -124,7 +124,7 @@ const make = Effect.fnUntraced(function*(options: Options) {
     () => new EventBuffer(changesCapacity, present(machine().members())),
     Effect.succeed
   )
-  const listeners = new Listeners(node.id, "the membership")
+  const listeners = yield* Listeners.make(node.id, "the membership")
 
   return Membership.of({
     self: Effect.sync(() => machine().self),

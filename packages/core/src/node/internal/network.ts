@@ -7,6 +7,7 @@ import * as Cause from "effect/Cause"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type { Address } from "../../Address.ts"
+import { ReportDefect } from "../../internal/defects.ts"
 import * as GossipMetrics from "../../internal/metrics.ts"
 import { Transport } from "../../transport/Transport.ts"
 import type { Actor, Lookup } from "./actor.ts"
@@ -38,6 +39,7 @@ export const make = Effect.fnUntraced(function*(
   announcements: Local["announcements"]
 ) {
   const transport = yield* Transport
+  const reportDefect = yield* ReportDefect
   const { link, options, options: { counters, id: node } } = actor
   if (transport.bindNames !== undefined) {
     const nameAt = (address: Address) => actor.directory?.nameAt(address, true)
@@ -135,12 +137,13 @@ export const make = Effect.fnUntraced(function*(
           orElse: () => notResolved("the name service did not respond in time")
         }),
         Effect.catch(({ message }) => notResolved(message)),
-        Effect.catchDefect((defect) =>
-          Effect.andThen(
+        Effect.catchDefect((defect) => {
+          reportDefect("the transport", Cause.die(defect))
+          return Effect.andThen(
             Effect.logError(`the transport failed with a defect while it looked up ${name}`, Cause.die(defect)),
             notResolved("the lookup caused a defect in the transport of this node")
           )
-        ),
+        }),
         Effect.map(({ addresses, problem }) => inStep(() => onResolved(addresses, problem)))
       )
   }

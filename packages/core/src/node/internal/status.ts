@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
+import { ReportDefect } from "../../internal/defects.ts"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
 import { clip, errorsFirst, limitRows, type ListName, maxRows } from "../../internal/statusLimits.ts"
@@ -68,6 +69,7 @@ export const make: (
 ) => Effect.Effect<KernelStatus> = Effect.fnUntraced(function*(node, addGauge) {
   const clock = yield* Clock.Clock
   const warn = yield* makeWarn({ node: node.name })
+  const reportDefect = yield* ReportDefect
   const start = { unix: clock.currentTimeMillisUnsafe(), monotonic: monotonicMillis(clock) }
   const parts = new Set<{ readonly name: string; readonly read: Effect.Effect<Part> }>()
   const sources = new Map<string, Set<() => ReadonlyArray<Problem>>>()
@@ -77,6 +79,7 @@ export const make: (
   const readPart = Effect.fnUntraced(function*(name: string, read: Effect.Effect<Part>) {
     const exit = yield* Effect.exit(runInTime(read))
     if (Exit.isSuccess(exit)) return exit.value
+    reportDefect(`the part ${name} of the status`, exit.cause)
     const text = `the status of this node lacks ${name}, which has failed or has taken over ${partTimeout} ms`
     // Put the cause only into the log and not into the document, because it can contain data of the application.
     warn(name, `${text}: ${String(exit.cause)}`)

@@ -24,6 +24,7 @@ import * as Random from "effect/Random"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { Address } from "../../Address.ts"
+import { ReportDefect } from "../../internal/defects.ts"
 import { Closed, Refused, TooLarge, TransportError, Unreachable } from "../errors.ts"
 import type { DatagramReceiver, MessageChannel, Transport } from "../Transport.ts"
 import { Exclusive } from "./exclusive.ts"
@@ -129,9 +130,13 @@ export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChan
     return Scope.close(handlers, Exit.void)
   })
 
+  const reportDefect = yield* ReportDefect
   yield* channel.messages.pipe(
     Stream.runForEach(([from, message]) => Effect.sync(() => receive(from, message))),
-    Effect.tapCause((cause) => Effect.logError("the channel of a transport failed", cause)),
+    Effect.tapCause((cause) => {
+      reportDefect("the channel of the transport", cause)
+      return Effect.logError("the channel of a transport failed", cause)
+    }),
     Effect.ensuring(close),
     Effect.forkScoped({ startImmediately: true })
   )

@@ -1,5 +1,7 @@
 /** Errors of a simulation. `Simulation` exports them. */
+import * as Formatter from "effect/Formatter"
 import * as Schema from "effect/Schema"
+import { seconds } from "../timeline/text.ts"
 
 /**
  * The simulation has no node with this name.
@@ -135,6 +137,31 @@ export class Violated extends Schema.TaggedError<Violated>()("Violated", {
 }
 
 /**
+ * Code in a node has had a defect, such as an exception or a failed assertion. In production, the node would log the
+ * defect and continue. `cause` is the original error.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class Defect extends Schema.TaggedError<Defect>()("Defect", {
+  /** The name of the node. It is absent if the test itself has started the code, as with `Gossip.listen`. */
+  node: Schema.optional(Schema.String),
+  /** The code that has failed, such as "a listener of topic News". */
+  source: Schema.String,
+  /** Virtual milliseconds since the start of the simulation. With `TestNodes`, the time of the `TestClock`. */
+  at: Schema.Finite,
+  cause: Schema.Defect()
+}) {
+  override get message() {
+    const place = this.node === undefined ? "in the test" : `on node ${this.node}`
+    const isText = this.cause instanceof Error || typeof this.cause === "string"
+    const error = isText ? String(this.cause) : Formatter.format(this.cause)
+    return `${this.source} has a defect ${place} at ${seconds(this.at)}: ${error}\n` +
+      "If the test causes this defect on purpose, set the option `allowDefects`"
+  }
+}
+
+/**
  * The reason for a {@link SimulationError}.
  *
  * @category errors
@@ -150,7 +177,8 @@ export const SimulationErrorReason = Schema.Union([
   InvalidOption,
   InvalidFault,
   InvalidReplay,
-  Violated
+  Violated,
+  Defect
 ])
 
 /**
@@ -170,5 +198,10 @@ export class SimulationError extends Schema.TaggedError<SimulationError>()("Simu
 }) {
   override get message() {
     return this.reason.message
+  }
+
+  /** The original error behind `Defect` or `NotStarted`, so that a test runner prints its stack trace. */
+  override get cause(): unknown {
+    return this.reason.cause
   }
 }

@@ -17,7 +17,7 @@
 import * as Address from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { ActionObserver, asApplication } from "@effect-gossip/core/internal/testing"
+import { ActionObserver, asApplication, ReportDefect } from "@effect-gossip/core/internal/testing"
 import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import type { Quorum } from "@effect-gossip/core/membership/ClusterBus"
 import type { PhiDetector } from "@effect-gossip/core/membership/Heartbeat"
@@ -34,10 +34,10 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
 import * as Metric from "effect/Metric"
 import type * as NetAddress from "effect/net/NetAddress"
 import * as Option from "effect/Option"
-import * as References from "effect/References"
 import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
@@ -69,6 +69,7 @@ import {
   type SimulationErrorReason,
   UnknownNode
 } from "./errors.ts"
+import { logServices } from "./logs.ts"
 import { simulatedCipher } from "./simulatedCipher.ts"
 import * as StoreServer from "./storeServer.ts"
 import type { Trace } from "./trace.ts"
@@ -262,7 +263,10 @@ interface Shared<R, E> {
   readonly sharedLayers: SharedLayers["Service"]
   readonly leaseStore: StoreServer.SimulatedLeaseStore
   readonly observerOf: ReturnType<typeof actionObservers>
+  /** Ends the run after a defect of the simulator. */
   readonly onDefect: (defect: unknown) => void
+  /** Returns the function to which a node reports its defects. */
+  readonly reporterOf: (node: string) => ReportDefect
   /** Advances time while waiting for a fiber. */
   readonly join: <A, E2>(fiber: Fiber.Fiber<A, E2>) => Effect.Effect<A, E2>
 }
@@ -580,6 +584,7 @@ const makeStart = <R, E>(
   { close }: ReturnType<typeof makeShutdown<R, E>>
 ): Nodes<R>["start"] => {
   const { fiberMetrics, join, leaseStore, network, observerOf, options, registry, seed, sharedLayers, trace } = shared
+  const { minimumLogLevel = "None" } = options
 
   return Effect.fnUntraced(function*(name: string, { address, id }: StartOptions = {}) {
     const node = yield* get(name)
@@ -604,6 +609,11 @@ const makeStart = <R, E>(
       notStarted
     )
     const number = ++node.starts
+    // After a crash, the simulation still runs the finalizers of the process, but a real process would be gone. So
+    // their defects and warnings do not count.
+    const isAlive = () => socket.state._tag !== "Closed"
+    const reportDefect = shared.reporterOf(name)
+    const loggers = yield* Logger.CurrentLoggers
     const environment = Context.make(Clock.Clock, node.time as Clock.Clock).pipe(
       Context.add(Scheduler.Scheduler, node.time),
       Context.merge(SplitRandom.makeServices(`${seed}/${name}/${number}`)),
@@ -611,7 +621,10 @@ const makeStart = <R, E>(
       Context.add(ActionObserver, observerOf(name, () => node.starts === number && (isUp(node) || !!node.leaving))),
       Context.add(Metric.MetricRegistry, registry),
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
-      Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")
+      Context.add(ReportDefect, (source, cause) => {
+        if (isAlive()) reportDefect(source, cause)
+      }),
+      Context.merge(logServices({ node: name, trace, loggers, minimumLogLevel, isAlive }))
     )
     const edges = (yield* Scope.provide(node.disk.open, socket)).pipe(
       Context.add(SharedLayers, sharedLayers),
@@ -664,7 +677,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   network: SimulatedNetwork["Service"],
   timing: Timing,
   trace: Trace,
-  onDefect: (defect: unknown) => void,
+  { onDefect, reporterOf }: Pick<Shared<R, E>, "onDefect" | "reporterOf">,
   /** Advances time while waiting for a fiber. */
   join: <A, E>(fiber: Fiber.Fiber<A, E>) => Effect.Effect<A, E>
 ) {
@@ -706,6 +719,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     leaseStore,
     observerOf,
     onDefect,
+    reporterOf,
     join
   }
 

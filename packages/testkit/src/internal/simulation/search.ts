@@ -101,28 +101,38 @@ export const refused = (error: SimulationError, labels: Labels): Broken => {
 /** Title and nodes of a timeline. */
 export type Labels = Pick<Timeline.Timeline, "title" | "nodes">
 
-/** Runs one attempt and records its timeline. */
-export const record = <A, E>(
-  attempt: Attempt,
-  labels: Labels,
-  run: (attempt: Attempt, observer: (event: SimulationEvent) => void) => Exit.Exit<A, E>
-): { readonly exit: Exit.Exit<A, E>; readonly timeline: Timeline.Timeline } => {
+/** Starts to record one attempt. Pass `observer` to the run, and call `finish` with its result. */
+export const startRecording = (attempt: Attempt, labels: Labels) => {
   const recorder = Recorder.recorder()
   let end: number | undefined
   let last = 0
   let isViolated = false
-  const exit = run(attempt, (event) => {
+  const observer = (event: SimulationEvent): void => {
     if (event._tag === "RunEnded") end = event.at
     // the timeline ends when the run ends, so it does not show the nodes shutting down
     if (end !== undefined) return
     recorder.record(event)
     last = event.at
     isViolated ||= event._tag === "Violated"
-  })
-  if (Exit.isFailure(exit) && !isViolated) {
-    recorder.record({ _tag: "Failed", at: end ?? last, problem: describeFailure(exit.cause) })
   }
-  return { exit, timeline: recorder.timeline({ ...labels, seed: attempt.seed, end: end ?? last }) }
+  const finish = (exit: Exit.Exit<unknown, unknown>): Timeline.Timeline => {
+    if (Exit.isFailure(exit) && !isViolated) {
+      recorder.record({ _tag: "Failed", at: end ?? last, problem: describeFailure(exit.cause) })
+    }
+    return recorder.timeline({ ...labels, seed: attempt.seed, end: end ?? last })
+  }
+  return { observer, finish }
+}
+
+/** Runs one attempt and records its timeline. */
+export const record = <A, E>(
+  attempt: Attempt,
+  labels: Labels,
+  run: (attempt: Attempt, observer: (event: SimulationEvent) => void) => Exit.Exit<A, E>
+): { readonly exit: Exit.Exit<A, E>; readonly timeline: Timeline.Timeline } => {
+  const { finish, observer } = startRecording(attempt, labels)
+  const exit = run(attempt, observer)
+  return { exit, timeline: finish(exit) }
 }
 
 /** Runs one attempt. */
@@ -261,6 +271,7 @@ export const format = (
   }
   const { faults, found, problem, replay, runs, seed, shrinkRuns, timeline } = exploration
   if (runs === 0) return problem
+  const hasSteps = timeline.events.some(({ _tag }) => _tag === "ActionBegan" || _tag === "Logged")
   return [
     problem,
     "",
@@ -269,8 +280,8 @@ export const format = (
       : `found in run ${runs}, with seed ${JSON.stringify(seed)} and ${many(found.length, "fault")}\n` +
         `smallest schedule that still fails, after ${many(shrinkRuns, "more run")}:`,
     ...(faults.length === 0 ? [] : [Fault.describe(faults).replaceAll(/^/gm, "  ")]),
-    // Add the text of the timeline only if the application has acted. Otherwise it would only repeat the faults.
-    ...(timeline.events.some(({ _tag }) => _tag === "ActionBegan") ? ["", Timeline.text(timeline)] : []),
+    // Add the text of the timeline only if it says more than the list of faults.
+    ...(hasSteps ? ["", Timeline.text(timeline)] : []),
     ...(options?.replay === false ? [] : ["", `replay: ${replay}`])
   ].join("\n")
 }

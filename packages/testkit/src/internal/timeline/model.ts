@@ -601,7 +601,7 @@ class Builder {
   }
 
   /**
-   * Lists the "steps" of the test: the lines of the text report, one for each action, fault, note or failure (see
+   * Lists the "steps" of the test: the lines of the text report, one for each action, fault, note, warning or failure (see
    * `steps.ts`). The list keeps the order of the events instead of sorting by time, because many steps have the same
    * time.
    */
@@ -617,6 +617,9 @@ class Builder {
       if (event._tag === "ActionBegan" && actions.has(event.id)) {
         const { lane, text } = actions.get(event.id)!
         steps.push({ at: round(at), node: this.lanes[lane]!.name, text })
+      } else if (event._tag === "Logged") {
+        const text = shorten(`${event.isError ? "logs an error" : "warns"}: ${event.text}`)
+        steps.push({ at: round(at), node: event.node, text, isLogLine: true })
       } else if (event._tag === "FaultBegan") {
         if (event.fault._tag === "Crash" || event.fault._tag === "Kill") crashing = event.fault.node
         add(at, Fault.format(event.fault))

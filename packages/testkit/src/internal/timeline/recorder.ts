@@ -30,7 +30,7 @@ const defaults: { readonly capacity: number; readonly maxBytes: number } = {
 /**
  * Makes a recorder.
  *
- * A full recorder drops the oldest messages first, then the oldest actions, and then the other events.
+ * A full recorder drops the oldest messages first, then the oldest actions and log lines, and then the other events.
  */
 export const recorder = (options?: RecorderOptions): Recorder => {
   const capacity = Math.max(1, Math.floor(options?.capacity ?? defaults.capacity))
@@ -49,7 +49,7 @@ export const recorder = (options?: RecorderOptions): Recorder => {
   }
   const ringOf = (event: SimulationEvent) => {
     if (isTraffic(event)) return traffic
-    return event._tag.startsWith("Action") ? actions : nodeEvents
+    return event._tag.startsWith("Action") || event._tag === "Logged" ? actions : nodeEvents
   }
   return {
     record: (event) => {

@@ -185,6 +185,7 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
       const exit: Ending = Exit.map(ended, ({ value }) => value)
       const change = Exit.isSuccess(ended) ? ended.value.change : undefined
       if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) {
+        activation.host.monitor.reportDefect(`a handler of ${entity}`, exit.cause)
         yield* Effect.logError(`a call to ${entity} has failed with a defect`, exit.cause)
       }
       if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit

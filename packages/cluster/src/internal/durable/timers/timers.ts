@@ -175,6 +175,7 @@ export const make = <S, T, E>(
   })
 
   const onFailure = (timer: Row.StoredTimer, calls: TimerCalls, cause: Cause.Cause<unknown>) => {
+    if (!(Cause.squash(cause) instanceof StaleRead)) monitor.reportDefect(`a timer of ${key}`, cause)
     const pause = pauseAfter(timer.failures + 1)
     const log = Effect.logWarning(`a timer of ${key} has failed, and runs again in ${pause / 1000} s`, cause)
     return postpone(timer, pause, { crashes: undefined, retries: calls.retriesAfter(cause) }, log)

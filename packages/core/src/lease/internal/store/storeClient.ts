@@ -22,11 +22,13 @@
  * every 300 ms. When B has seen the same version of A's session for 3.3 s, it deletes that session, and writes a table
  * in which it holds the lease itself.
  */
+import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
+import { ReportDefect } from "../../../internal/defects.ts"
 import { monotonicMillis } from "../../../internal/monotonicTime.ts"
 import { makeWarn } from "../../../internal/warnings.ts"
 import { Kernel } from "../../../node/kernel.ts"
@@ -241,8 +243,12 @@ export const make = Effect.fnUntraced(function*(
 
   // Stop all loops when the node ends, for example after too many defects. Its session then expires.
   const loops = [Effect.forever(renew), hasTriedSession.whenOpen(Effect.forever(runRound)), Effect.forever(expire)]
+  const reportDefect = yield* ReportDefect
   yield* Effect.raceAllFirst([...loops, node.failure]).pipe(
-    Effect.tapDefect((defect) => Effect.logError("the lease service has stopped because of a defect", defect)),
+    Effect.tapDefect((defect) => {
+      reportDefect("the lease service", Cause.die(defect))
+      return Effect.logError("the lease service has stopped because of a defect", defect)
+    }),
     Effect.ignore,
     Effect.forkScoped
   )

@@ -2,12 +2,14 @@
  * Stores the announcements of a node. An announcement is a small named value that other nodes can read without joining
  * the cluster. The node adds all of them to its answer when a peer asks who it is (`Kernel.queryNodeInfo`).
  */
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
+import type { ReportDefect } from "../../../internal/defects.ts"
 import type { Kernel } from "../../kernel.ts"
 import type { Warn } from "../../Status.ts"
 import { type Announcement, announcementLimits as limits } from "./handshakeMessages.ts"
 
-export const make = (warn: Warn) => {
+export const make = (warn: Warn, reportDefect: ReportDefect) => {
   const readers = new Map<string, () => Uint8Array | undefined>()
 
   const add = (name: string, read: () => Uint8Array | undefined) => {
@@ -30,6 +32,7 @@ export const make = (warn: Warn) => {
         if (value instanceof Uint8Array && value.length <= limits.size) return [{ name, value }]
         throw new Error(`expected at most ${limits.size} bytes, and got ${value.length}`)
       } catch (defect) {
+        reportDefect(`the announcement "${name}"`, Cause.die(defect))
         warn(`announcement ${name}`, `this node leaves out the announcement "${name}": ${String(defect)}`)
         return []
       }

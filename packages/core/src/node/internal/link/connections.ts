@@ -17,6 +17,7 @@ import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import type { Address } from "../../../Address.ts"
 import { ConnectionEnd } from "../../../internal/connectionEnd.ts"
+import { ReportDefect } from "../../../internal/defects.ts"
 import { HandshakeLimit, handshakeTimeout } from "../../../internal/handshakeLimit.ts"
 import * as GossipMetrics from "../../../internal/metrics.ts"
 import { monotonicMillis } from "../../../internal/monotonicTime.ts"
@@ -132,7 +133,10 @@ const broken = ended("a defect in this node has closed the connection")
 const unused = ended("the connection was unused")
 
 const logDefect = (purpose: string) => (defect: unknown) =>
-  Effect.logError(`a connection for ${purpose} has a defect`, Cause.die(defect))
+  Effect.flatMap(ReportDefect, (reportDefect) => {
+    reportDefect(`a connection for ${purpose}`, Cause.die(defect))
+    return Effect.logError(`a connection for ${purpose} has a defect`, Cause.die(defect))
+  })
 
 export const make = Effect.fnUntraced(function*(options: Options) {
   const transport = yield* Transport.Transport
