@@ -207,6 +207,30 @@ describe("the socket.io adapter", () => {
     expect(await settle(a.io.fetchSockets())).toHaveLength(7)
   })
 
+  it("fetches a socket whose data has a Map of timers or a symbol", async () => {
+    const { a, b, settle } = await threeServers()
+    const timer = setTimeout(() => {}, timeout)
+    onTestFinished(() => clearTimeout(timer))
+    b.socket.data = { user: "ada", timers: new Map([["typing", timer]]), role: Symbol("admin") }
+
+    const sockets = await settle(a.io.in(b.socket.id).fetchSockets())
+
+    expect(sockets.map(({ data }) => data)).toStrictEqual([{ user: "ada", timers: {} }])
+  })
+
+  it("ignores symbols and the elements of a Set in broadcasts, in events for servers, and in their answers", async () => {
+    const { a, b, c, receivedEvents, settle } = await threeServers()
+    const sent = { set: new Set([1]), field: Symbol("field"), list: [Symbol("element")] }
+    const arrived = { set: {}, list: [null] }
+    for (const { io } of [b, c]) io.on("echo", (value, answer) => answer([value, sent]))
+
+    a.io.emit("news", sent)
+    const answers = await settle(a.io.serverSideEmitWithAck("echo", sent))
+
+    expect(answers).toStrictEqual([[arrived, arrived], [arrived, arrived]])
+    expect((await receivedEvents())[1]).toStrictEqual([["news", arrived]])
+  })
+
   it("fetches the other sockets if a client has a hostile handshake", async () => {
     const { a, b, lines, settle } = await threeServers()
     await b.connect("/", { auth: JSON.parse(`{ "deep": ${"[".repeat(200)}${"]".repeat(200)} }`) })

@@ -27,9 +27,11 @@ const hasProtoKey = (value: unknown): value is object => Object.hasOwn(value as 
 
 const isFunction = (value: unknown): value is unknown => typeof value === "function"
 
+const isFunctionOrSymbol = (value: unknown): value is unknown => isFunction(value) || typeof value === "symbol"
+
 const maxDepth = 100
 
-const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }) => {
+const makeFormat = ({ isForSocketIo }: { readonly isForSocketIo: boolean }) => {
   const extensionCodec = new ExtensionCodec()
   // As in JSON, a field with the value `undefined` is left out.
   const encoder = new Encoder({ extensionCodec, ignoreUndefined: true, maxDepth })
@@ -61,7 +63,7 @@ const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }
       decode: (bytes) => restore(decoder.decode(bytes) as Simple)
     })
 
-  if (keepsCollections) {
+  if (!isForSocketIo) {
     extend(0, (value) => value instanceof Map, (map) => [...map], (entries) => new Map(entries))
     extend(1, (value) => value instanceof Set, (set) => [...set], (elements) => new Set(elements))
   }
@@ -69,8 +71,8 @@ const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }
   extend(3, (value) => value instanceof ArrayBuffer, (buffer) => new Uint8Array(buffer), (bytes) => bytes)
   extend(4, hasToJson, (value) => value.toJSON(), (json) => json)
   extend(5, hasProtoKey, (value) => Object.entries(value), (entries) => Object.fromEntries(entries))
-  // JSON drops a function instead of refusing it, and the users of socket.io rely on that.
-  extend(6, isFunction, () => null, () => undefined)
+  // JSON drops a function or a symbol instead of refusing it, and the users of socket.io rely on that.
+  extend(6, isForSocketIo ? isFunctionOrSymbol : isFunction, () => null, () => undefined)
 
   const encode = (value: unknown): Uint8Array => {
     try {
@@ -82,16 +84,16 @@ const makeFormat = ({ keepsCollections }: { readonly keepsCollections: boolean }
   return { encode, decoder }
 }
 
-const format = makeFormat({ keepsCollections: true })
+const format = makeFormat({ isForSocketIo: false })
 
 /** Throws `InvalidPayload`, for example if the value contains itself. */
 export const encode = format.encode
 
 /**
- * Like `encode`, for a value that the clients of socket.io get as JSON. Treats a `Map` or a `Set` as JSON does: it
- * ignores the elements, and respects a method `toJSON`.
+ * Like `encode`, for the messages of socket.io, whose users expect the rules of JSON. Ignores symbols. Also ignores the
+ * elements of a `Map` or a `Set`, but respects its method `toJSON`.
  */
-export const encodeForClients = makeFormat({ keepsCollections: false }).encode
+export const encodeForSocketIo = makeFormat({ isForSocketIo: true }).encode
 
 /**
  * Throws if the bytes are malformed. Decodes a copy, because binary data in the result shares the memory of the input,

@@ -13,7 +13,16 @@ import { isInstalled } from "../../../../scripts/processes.ts"
 import { startRedis } from "../../../../scripts/servers/redis.ts"
 import { scaled } from "../../../core/test/support/scale.ts"
 import { recordLog } from "../support.ts"
-import { generateProgram, type Program, runProgram, startServer, type TestServer } from "./socketPrograms.ts"
+import {
+  generateProgram,
+  generateRequests,
+  namespaces,
+  type Program,
+  runProgram,
+  runRequests,
+  startServer,
+  type TestServer
+} from "./socketPrograms.ts"
 
 const programs = scaled(30, 1000)
 const hasRedis = isInstalled("redis-server") || process.env["CI"] !== undefined
@@ -35,10 +44,10 @@ const startWithRedis = async (url: string) => {
 }
 
 it("gives local clients the same events, and the handler the same errors, as the memory adapter", async () => {
-  const observe = async (program: Program, { connectClients, io }: TestServer) => {
+  const observe = async (program: Program, { connectClients }: TestServer) => {
     const { finish, sockets } = await connectClients()
     for (const socket of sockets) socket.on("disconnecting", () => socket.to([...socket.rooms]).emit("left"))
-    const errors = runProgram(program, io, sockets)
+    const errors = runProgram(program, sockets)
     return { errors, events: await finish() }
   }
   const gossip = await startWithGossip()
@@ -50,16 +59,24 @@ it("gives local clients the same events, and the handler the same errors, as the
   }
 })
 
-it.runIf(hasRedis)("gives the clients of another server the same events as the Redis adapter", async () => {
-  const observe = async (program: Program, [sender, receiver]: readonly [TestServer, TestServer]) => {
+/** The Redis adapter throws if a broadcast has a symbol. Our adapter must treat the symbol like `undefined`. */
+const withoutSymbols = (program: Program): Program =>
+  program.map((step) => step.payload === "symbol" ? { ...step, payload: "nothing" } : step)
+
+it.runIf(hasRedis)("gives the same events at another server, and the same answers, as the Redis adapter", async () => {
+  const observe = async (program: Program, seed: number, [sender, receiver]: readonly [TestServer, TestServer]) => {
     const local = await sender.connectClients()
     const remote = await receiver.connectClients()
-    runProgram(program, sender.io, local.sockets)
-    // Both adapters keep the order of a sender, so this event arrives after all steps of the program.
-    sender.io.serverSideEmit("end")
-    await new Promise((resolve) => receiver.io.once("end", resolve))
+    runProgram(program, local.sockets)
+    for (const name of namespaces) {
+      // Both adapters keep the order of a sender, so this event arrives after all steps in its namespace.
+      sender.io.of(name).serverSideEmit("end")
+      await new Promise((resolve) => receiver.io.of(name).once("end", resolve))
+    }
+    // Disconnect the local clients before the requests, because the Redis adapter moves these clients later than ours.
     await local.finish()
-    return remote.finish()
+    const answers = await runRequests(generateRequests(seed), local.sockets, remote.sockets)
+    return { answers, events: await remote.finish() }
   }
   const scope = Scope.makeUnsafe()
   onTestFinished(() => Effect.runPromise(Scope.close(scope, Exit.void)))
@@ -68,11 +85,14 @@ it.runIf(hasRedis)("gives the clients of another server the same events as the R
   const first = await startWithGossip()
   const gossip = [first, await startWithGossip(first.seeds)] as const
   for (const { io } of [...redis, ...gossip]) {
-    await expect.poll(() => io.of("/").adapter.serverCount(), { timeout: 30_000 }).toBe(2)
+    for (const name of namespaces) {
+      await expect.poll(() => io.of(name).adapter.serverCount(), { timeout: 30_000 }).toBe(2)
+    }
   }
 
   for (let seed = 0; seed < programs; seed++) {
     const program = generateProgram(seed)
-    expect(await observe(program, gossip), `seed ${seed}`).toEqual(await observe(program, redis))
+    const expected = await observe(withoutSymbols(program), seed, redis)
+    expect(await observe(program, seed, gossip), `seed ${seed}`).toStrictEqual(expected)
   }
 })
