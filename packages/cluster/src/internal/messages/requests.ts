@@ -3,7 +3,7 @@
  *
  * A caller and a runner both drop the fields that their schemas do not know. So the whole payloads are compared only if
  * both calls have used the same schemas. If a deploy has changed one of the schemas between the calls, only the
- * required fields are compared.
+ * required fields are compared. A call without a payload then equals a call whose payload has no required field.
  */
 import * as Predicate from "effect/Predicate"
 import * as Result from "effect/Result"
@@ -70,12 +70,22 @@ export const describe = (rpc: Rpc.Any): string => {
  */
 export const make = (rpc: Rpc.Any) => {
   const ast = SchemaAST.toEncoded(payloadOf(rpc).ast)
+  // The schema of `payload: {}` keeps unknown fields, although none of them is required.
+  const hasNoFields = ast._tag === "Objects" && ast.propertySignatures.length + ast.indexSignatures.length === 0
+  const requiredPart = (json: unknown) => hasNoFields ? {} : withoutOptional(ast, json)
   return (json: unknown, atCaller = describe(rpc)): string =>
-    [[rpc._tag, json], [rpc._tag, withoutOptional(ast, json)], [atCaller, describe(rpc)]].map(fingerprint).join(" ")
+    [[rpc._tag, json], [rpc._tag, requiredPart(json)], [atCaller, describe(rpc)]].map(fingerprint).join(" ")
 }
 
-export const isSame = (first: string, second: string): boolean => {
+/** Whether two signatures belong to the same request. `tag` names the RPC of the later request. */
+export const isSame = (first: string, second: string, tag: string): boolean => {
   const [whole, required, schemas] = first.split(" ")
-  const other = second.split(" ")
-  return whole === other[0] || (required === other[1] && schemas !== other[2])
+  const [otherWhole, otherRequired, otherSchemas] = second.split(" ")
+  if (whole === otherWhole) return true
+  if (schemas === otherSchemas) return false
+  if (required === otherRequired) return true
+  // A call without a payload has the JSON `null`. With its first optional field, its required part becomes `{}`. Stored
+  // receipts contain both fingerprints, so `make` cannot replace one of them with the other.
+  const empty = [fingerprint([tag, null]), fingerprint([tag, {}])]
+  return empty.includes(required!) && empty.includes(otherRequired!)
 }

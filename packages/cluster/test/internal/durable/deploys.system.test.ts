@@ -1,4 +1,5 @@
 /** Deploys that change the types of entities, or their RPCs. */
+import { Operation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Layer, Schema, Stream } from "effect"
@@ -115,6 +116,47 @@ it.simulation(
       }
     })
 )
+
+const Note = Schema.Struct({ note: Schema.optionalKey(Schema.String) })
+const WithoutFields = Entity.make("Card", [Rpc.make("Charge")])
+const WithFields = Entity.make("Card", [Rpc.make("Charge", { payload: Note, success: Note })])
+const withOrderKey = <A, E, R>(call: Effect.Effect<A, E, R>): Effect.Effect<unknown, never, R> =>
+  call.pipe(DurableEntity.withKey("order-7"), Effect.orDie)
+
+for (const isRollback of [false, true]) {
+  const change = isRollback ? "loses its only" : "gains its first"
+  let runs = 0
+  const count = Effect.sync(() => {
+    runs++
+  })
+  const without = {
+    layer: DurableEntity.make(WithoutFields, data).toLayer((state) => ({
+      Charge: () => Effect.andThen(state.update((sum) => sum + 1), count)
+    })),
+    charge: Effect.flatMap(WithoutFields.client, (card) => card("ann").Charge()).pipe(withOrderKey)
+  }
+  const withNote = {
+    layer: DurableEntity.make(WithFields, data).toLayer((state) => ({
+      Charge: ({ payload }) => state.update((sum) => sum + 1).pipe(Effect.andThen(count), Effect.as(payload))
+    })),
+    charge: Effect.flatMap(WithFields.client, (card) => card("ann").Charge({ note: "rent" })).pipe(withOrderKey)
+  }
+  const [before, after] = isRollback ? [withNote, without] : [without, withNote]
+
+  it.simulation(
+    `a retry is recognized after a call ${change} optional field, in its payload and its reply`,
+    { nodes: 1, layer: ({ version }) => ClusterTest.layer(version === 1 ? before.layer : after.layer, options) },
+    (sim) =>
+      Effect.gen(function*() {
+        runs = 0
+        yield* sim.on("n0", before.charge)
+        yield* sim.perform(Operation.rollingDeploy({ names: "new", surge: 1, version: 2 }))
+        const reply = yield* sim.on("n0.1", after.charge)
+        assert.deepStrictEqual(reply, isRollback ? undefined : {})
+        assert.strictEqual(runs, 1)
+      })
+  )
+}
 
 const Amount = Schema.Struct({ amount: Schema.Int })
 const Cents = Schema.Struct({ cents: Schema.Int })

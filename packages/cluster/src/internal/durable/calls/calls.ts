@@ -14,6 +14,7 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Headers from "effect/http/Headers"
+import * as Option from "effect/Option"
 import * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
@@ -32,6 +33,21 @@ import * as Receipts from "./receipts.ts"
 export type Result = Effect.Effect<unknown, PersistenceError>
 type Ending = Exit.Exit<unknown, PersistenceError>
 
+const StoredSuccess = Schema.fromJsonString(Schema.TaggedStruct("Success", { value: Schema.Unknown }))
+const decodeSuccess = Schema.decodeOption(StoredSuccess)
+const encodeSuccess = Schema.encodeSync(StoredSuccess)
+
+/**
+ * Converts a stored reply if a deploy has given the reply its first optional field, or a rollback has taken that field
+ * away. A reply without a value is stored as `null`, which no struct accepts. Returns any other text unchanged.
+ */
+const adaptEmptyReply = (rpc: Rpc.AnyWithProps, text: string): string => {
+  const stored = decodeSuccess(text)
+  if (Option.isNone(stored)) return text
+  if (rpc.successSchema.ast._tag === "Void") return encodeSuccess({ _tag: "Success", value: null })
+  return stored.value.value === null ? encodeSuccess({ _tag: "Success", value: {} }) : text
+}
+
 /**
  * Returns the codecs of one RPC. Their types omit the services that the schemas need. This is safe, because the type of
  * `toLayer` requires these services, so the context of a handler has them.
@@ -40,10 +56,13 @@ export const codecsOf = (rpc: Rpc.AnyWithProps) => {
   const jsonOf = <A>(schema: Schema.Top) => Schema.toCodecJson(schema as Schema.Codec<A, unknown>)
   const reply = Schema.fromJsonString(jsonOf<Ending>(Rpc.exitSchema(rpc)))
   const encodePayload = Schema.encodeEffect(jsonOf<unknown>(rpc.payloadSchema))
+  const decode = Schema.decodeEffect(reply)
   const toRequest = Requests.make(rpc)
   return {
+    tag: rpc._tag,
     encodeReply: Schema.encodeEffect(reply),
-    decodeReply: Schema.decodeEffect(reply),
+    decodeReply: (text: string) =>
+      Effect.catch(decode(text), (error) => Effect.mapError(decode(adaptEmptyReply(rpc, text)), () => error)),
     fingerprint: ({ headers, payload }: { readonly headers: Headers.Headers; readonly payload: unknown }) =>
       Effect.map(Effect.orDie(encodePayload(payload)), (json) => toRequest(json, headers[CallIds.schemaHeader]))
   }
@@ -177,7 +196,9 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
       }
 
       const request = key === undefined ? "" : yield* call.codecs.fingerprint(call)
-      const earlier = key === undefined ? undefined : yield* Receipts.findReply(activation, key, lookup!, request)
+      const earlier = key === undefined
+        ? undefined
+        : yield* Receipts.findReply(activation, key, lookup!, request, call.codecs.tag)
       if (earlier !== undefined) return yield* replay(call, earlier)
 
       const isRepeat = id?.age !== undefined

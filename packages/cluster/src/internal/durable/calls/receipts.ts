@@ -40,19 +40,20 @@ export const findReply = Effect.fnUntraced(function*<S, T, E>(
   activation: DurableActivation<S, T, E>,
   id: string,
   lookup: Lookup,
-  request: string
+  request: string,
+  tag: string
 ) {
   const entity = activation.key
   const value = yield* lookup.value
   if (value === undefined) return undefined
   const receipt = yield* readPart(entity, "reply", () => decode(value))
+  const isSame = Requests.isSame(receipt.request, request, tag)
   if (!isTimerKey(id)) {
-    const isSame = Requests.isSame(receipt.request, request)
     return isSame ? receipt.reply : yield* fail(new KeyReused({ entity, key: id.slice(id.indexOf(":") + 1) }))
   }
   // If a timer sends another payload, only warn. `KeyReused` would fail the timer forever, even if only a timestamp in
   // the payload differs.
-  if (!Requests.isSame(receipt.request, request)) {
+  if (!isSame) {
     yield* Effect.logWarning(
       `a timer has repeated its call to ${entity} with a different payload. The entity ignores the new payload`
     )
