@@ -11,6 +11,7 @@ import * as Option from "effect/Option"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import type { Scope } from "effect/Scope"
+import { nameOf } from "../messages/explanations.ts"
 import { type Call, leaveToNextOwner, startWith } from "../messages/repeats.ts"
 import { type Activations, CurrentActivation } from "./activation.ts"
 import type { OpenCalls } from "./openCalls.ts"
@@ -39,9 +40,13 @@ interface Options {
  * Effect Cluster delivers a call again although the call's handler has never started, because the entity must have
  * restarted in between.
  */
-const notStarted = Cause.die(
-  new Error("the entity keeps restarting before it starts this call. Look for the defect in the log of its runner")
-)
+const notStarted = (request: Request<Rpc.Any>) =>
+  Cause.die(
+    new Error(
+      `the entity keeps restarting before it starts the call ${nameOf(request)}. ` +
+        "Look for the defect in the log of its runner"
+    )
+  )
 
 const lockCheckInterval = "50 millis"
 
@@ -83,7 +88,7 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
   const observe = (rpc: Rpc.AnyWithProps, handle: Handler): Handler => (request, ...rest) => {
     const call = calls.get(request)
     if (call === undefined) return handle(request, ...rest)
-    if (call.isWaiting) restarts.recordDefect(call, notStarted)
+    if (call.isWaiting) restarts.recordDefect(call, notStarted(request))
     call.activation = activation
     call.isWaiting = true
     call.isStream = isStream(rpc)

@@ -54,6 +54,9 @@ export const repeatIf = (shouldRepeat: (cause: Cause.Cause<never>) => boolean, m
     : Stream.catchCauseIf(call, shouldRepeat, () => repeatIf(shouldRepeat, makeCall) as typeof call)
 }
 
+/** Wraps a call together with all its repeats. It returns an effect for an effect, and a stream for a stream. */
+type Finish = (call: Call) => Call
+
 /** Effect's default for `streamBufferSize`. */
 const defaultBufferSize = 16
 
@@ -61,20 +64,22 @@ const defaultBufferSize = 16
  * Repeats a stream that was requested with `asQueue`, and returns one queue for all attempts. As with Effect's own
  * client, the first request is sent before the queue is returned.
  */
-const repeatQueue = (open: () => Effect.Effect<Queue.Dequeue<unknown>>, capacity: number) => {
+const repeatQueue = (open: () => Effect.Effect<Queue.Dequeue<unknown>>, capacity: number, finish: Finish) => {
   const again = () =>
     repeatIf(isMarked, () => Stream.unwrap(Effect.map(open(), Stream.fromQueue))) as Stream.Stream<unknown>
-  return Effect.flatMap(
-    open(),
-    (first) => Stream.toQueue(Stream.catchCauseIf(Stream.fromQueue(first), isMarked, again), { capacity })
-  )
+  return Effect.flatMap(finish(open()) as ReturnType<typeof open>, (first) => {
+    const attempts = Stream.catchCauseIf(Stream.fromQueue(first), isMarked, again)
+    return Stream.toQueue(finish(attempts) as typeof attempts, { capacity })
+  })
 }
 
 /** Repeats a call of a client while its reply is marked. `options` is the second argument of the client's method. */
-export const repeat = (makeCall: () => Call, options: unknown): Call => {
-  if (!Predicate.hasProperty(options, "asQueue") || options.asQueue !== true) return repeatIf(isMarked, makeCall)
+export const repeat = (makeCall: () => Call, options: unknown, finish: Finish = (call) => call): Call => {
+  if (!Predicate.hasProperty(options, "asQueue") || options.asQueue !== true) {
+    return finish(repeatIf(isMarked, makeCall))
+  }
   const size = Predicate.hasProperty(options, "streamBufferSize") ? options.streamBufferSize : undefined
   const open = makeCall as () => Effect.Effect<Queue.Dequeue<unknown>>
   // The cast hides the need for a `Scope`. The type of the client's method already makes the caller provide one.
-  return repeatQueue(open, Predicate.isNumber(size) ? size : defaultBufferSize) as Call
+  return repeatQueue(open, Predicate.isNumber(size) ? size : defaultBufferSize, finish) as Call
 }

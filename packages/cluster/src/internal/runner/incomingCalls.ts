@@ -34,6 +34,7 @@ import { HoldsLock } from "../locks.ts"
 import { isInternal } from "../messages/protocol.ts"
 import * as RemoteErrors from "../messages/remoteErrors.ts"
 import { Hosted } from "./entityTypes.ts"
+import * as UndecodableRequests from "./undecodableRequests.ts"
 
 /** Refuses a call with the error that makes the sender try again, at the shard's next owner. */
 const refuse = (address: EntityAddress) => Effect.fail(new EntityNotAssignedToRunner({ address }))
@@ -119,6 +120,7 @@ export const layerSharding = Layer.effect(
     const protocols = new Map<string, Handlers.Rpcs>()
     const hosted = yield* Hosted
     const warn = yield* makeWarn({})
+    const reportIfUndecodable = yield* UndecodableRequests.make
 
     /**
      * Whether the caller has computed another shard for the entity than this runner does. This happens if it has
@@ -158,7 +160,7 @@ export const layerSharding = Layer.effect(
       sendOutgoing: yield* KeepAlive.make,
       send: (message) => {
         const { address } = message.envelope
-        if (message._tag === "IncomingRequest") return orRefuse(receive(message), address)
+        if (message._tag === "IncomingRequest") return orRefuse(receive(reportIfUndecodable(message)), address)
         return orRefuse(hosted.has(address.entityType) ? sharding.send(message) : Effect.void, address)
       },
       // Yield first, because Effect's server reads a persisted stream in a forked fiber. A storage in memory could

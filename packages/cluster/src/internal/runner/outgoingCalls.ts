@@ -20,21 +20,19 @@ import { Persisted } from "effect/cluster/ClusterSchema"
 import * as EntityId from "effect/cluster/EntityId"
 import * as Envelope from "effect/cluster/Envelope"
 import * as Message from "effect/cluster/Message"
-import * as Reply from "effect/cluster/Reply"
 import { Runners } from "effect/cluster/Runners"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Headers from "effect/http/Headers"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import { PreventSchedulerYield } from "effect/References"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
-import * as Schema from "effect/Schema"
 import { ageHeader, fatalHeader, idHeader, keyHeader, schemaHeader, userKey } from "../messages/callIds.ts"
 import { timeouts, withDeadline } from "../messages/deadlines.ts"
+import { explainFailures, explainReply } from "../messages/explanations.ts"
 import { CurrentOrigin, noOrigin, type Origin, selfCall } from "../messages/origin.ts"
 import { Wake } from "../messages/protocol.ts"
 import * as RemoteErrors from "../messages/remoteErrors.ts"
@@ -225,8 +223,12 @@ export const layerSharding = Layer.effect(
                     () => Repeats.startWith(awaitType, method(payload, options))
                   )
                   : method(payload, options)
-              const repeated: Method = (payload, options) => Repeats.repeat(() => attempt(payload, options), options)
-              return hasId(rpc) ? wrap(key, rpc, attempt, limit) : repeated
+              const explain = (call: Repeats.Call) => explainFailures(call, rpc._tag, key)
+              const repeated: Method = (payload, options) =>
+                Repeats.repeat(() => attempt(payload, options), options, explain)
+              if (!hasId(rpc)) return repeated
+              const withId = wrap(key, rpc, attempt, limit) as Method
+              return (payload: unknown, options: Options) => explain(withId(payload, options))
             }
           })
         })
@@ -234,25 +236,10 @@ export const layerSharding = Layer.effect(
   })
 ).pipe(Layer.provide(Attempts.layer))
 
-/**
- * If a reply has failed to decode, replaces the `SchemaError` with a helpful message. A `SchemaError` with which the
- * remote handler has died is not replaced, because it arrives as a plain `Error`.
- */
-const explain = <R extends Rpc.Any>(reply: Reply.Reply<R>, { address, tag }: Envelope.Request<R>, node: string) => {
-  const cause = reply._tag === "WithExit" && Exit.isFailure(reply.exit) && Cause.hasDies(reply.exit.cause)
-    ? Cause.squash(reply.exit.cause)
-    : undefined
-  if (!Schema.isSchemaError(cause)) return reply
-  const text =
-    `could not decode the reply to ${tag} of ${address.entityType}/${address.entityId} from the node ${node}. ` +
-    `The call may have taken effect. Give this RPC compatible schemas on both nodes: ${cause.message}`
-  return new Reply.WithExit<R>({ id: reply.id, requestId: reply.requestId, exit: Exit.die(new Error(text, { cause })) })
-}
-
 const unpacking = <R extends Rpc.Any>(message: Message.Outgoing<R>, node: string): Message.Outgoing<R> =>
   message._tag === "OutgoingEnvelope" ? message : new Message.OutgoingRequest({
     ...message,
-    respond: (reply) => message.respond(explain(RemoteErrors.unpack(reply), message.envelope, node))
+    respond: (reply) => message.respond(explainReply(RemoteErrors.unpack(reply), message.envelope, node))
   })
 
 /**

@@ -34,6 +34,7 @@ import * as IncomingCalls from "./incomingCalls.ts"
 import * as OutgoingCalls from "./outgoingCalls.ts"
 import * as QuietServer from "./quietServer.ts"
 import * as RunnerClients from "./runnerClients.ts"
+import * as UndecodableRequests from "./undecodableRequests.ts"
 
 /** The options of `GossipCluster` that do not depend on the storage. */
 interface Options {
@@ -80,6 +81,7 @@ export const runner = <E, R>(
   // this layer also provides a `RunnerStorage`, which observes the calls to the underlying storage
   const observed = Layer.provideMerge(StatusService.layer, storage)
   const runners = Layer.provide(OutgoingCalls.layerRunners, Runners.layerRpc)
+  const capacity = Layer.provide(Capacity.layerUnbounded, UndecodableRequests.layerStorage)
   const sharding = clientOnly
     // This is the same as `RunnerServer.layerClientOnly`, but with our `runners`.
     ? Sharding.layer.pipe(
@@ -89,7 +91,7 @@ export const runner = <E, R>(
     )
     : QuietServer.layer.pipe(
       Layer.provideMerge(IncomingCalls.layerSharding),
-      Layer.provide(Layer.provide(PromptShutdown.layer, [AcquisitionClock.layer, Capacity.layerUnbounded])),
+      Layer.provide(Layer.provide(PromptShutdown.layer, [AcquisitionClock.layer, capacity])),
       Layer.provide(health),
       Layer.provideMerge(Layer.provide(IncomingCalls.layerRunners, runners)),
       Layer.provide([OpenCalls.layer, Capacity.EntityCapacity.layer, Deaths.layerServer]),
