@@ -66,8 +66,8 @@ const makeList = (payload: keyof typeof payloads): Array<unknown> => {
 }
 
 /**
- * Runs all steps without a pause, as one handler does. Each step acts in the namespace of its socket. Returns the errors
- * that the handler can catch.
+ * Runs all steps without a pause, as one handler does. Each step acts in the namespace of its socket. Returns the
+ * errors that the handler can catch.
  */
 export const runProgram = (program: Program, sockets: ReadonlyArray<Socket>): Array<string> => {
   const errors: Array<string> = []
@@ -98,8 +98,8 @@ export const runProgram = (program: Program, sockets: ReadonlyArray<Socket>): Ar
 }
 
 /**
- * The payloads for messages between servers. The Redis adapter sends these messages as JSON, so it alters or refuses the
- * other payloads. The reference lists this difference.
+ * The payloads for messages between servers. The Redis adapter sends these messages as JSON, so it alters or refuses
+ * the other payloads. The reference lists this difference.
  */
 const serverPayloads = [
   "text",
@@ -127,8 +127,8 @@ export const generateRequests = (seed: number) => {
 }
 
 /**
- * Runs one request after the other, and returns their results. `local` has the sockets of the asking server, and `remote`
- * those of the other server.
+ * Runs one request after the other, and returns their results. `local` has the sockets of the asking server, and
+ * `remote` those of the other server.
  */
 export const runRequests = async (
   requests: ReturnType<typeof generateRequests>,

@@ -1,6 +1,6 @@
 /**
- * Gives the errors of Effect Cluster a message that names the call and the cause. Their own message is empty. The errors
- * and defects of handlers stay as they are, because they belong to the application.
+ * Gives the errors of Effect Cluster a message that names the call and the cause. Their own message is empty. The
+ * errors and defects of handlers stay as they are, because they belong to the application.
  *
  * Effect Cluster ends a call with the defect `MalformedMessage` in three cases. Only the place at which the defect
  * appears tells them apart:
@@ -39,7 +39,7 @@ export const defectOf = <R extends Rpc.Any>(reply: Reply.Reply<R>): unknown =>
 
 const malformedName = new ClusterError.MalformedMessage({ cause: undefined }).name
 
-/** Whether a runner has sent a `MalformedMessage`. Such a defect arrives as a plain `Error`, which keeps only the name. */
+/** Whether a runner has sent a `MalformedMessage`. This defect arrives as a plain `Error` with that name. */
 const isMalformedAtRunner = (defect: unknown): defect is Error =>
   defect instanceof Error && defect.name === malformedName && !ClusterError.MalformedMessage.is(defect)
 
@@ -74,7 +74,7 @@ export const explainReply = <R extends Rpc.Any>(reply: Reply.Reply<R>, request: 
   return dieWith(reply, new Error(text, { cause: defect }))
 }
 
-/** Returns a copy of an error of Effect Cluster with a message. It copies, because several calls can share one error. */
+/** Adds a message to an error of Effect Cluster. Returns a copy, because several calls can share one error. */
 const explainError = (error: unknown, call: string): Error | undefined => {
   const withCause = (copy: Error, cause: string) =>
     Object.assign(copy, { message: `the call ${call} has failed: ${cause}` })

@@ -20,7 +20,7 @@ type Request = Message.IncomingRequest<Rpc.Any>
 /** Encodes the reply in place of the RPC of the request, because this runner may not know that RPC at all. */
 const AnyRpc = Rpc.make("AnyRpc")
 
-/** Returns a function that wraps a request. If that request does not decode, the runner logs why, and tells the caller. */
+/** Returns a function that wraps a request. If it does not decode, the runner logs why, and tells the caller. */
 export const make = Effect.gen(function*() {
   const warn = yield* makeWarn({})
   const { id: self } = yield* (yield* Membership).self
