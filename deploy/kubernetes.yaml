@@ -41,7 +41,8 @@ spec:
         prometheus.io/port: "8080"
     spec:
       serviceAccountName: chat
-      # longer than preStop (5 s), the chat's open requests (20 s), the wait for jobs (20 s) and the handoff of data (20 s) together
+      # longer than preStop (5 s), the chat's open requests (20 s), running calls (5 s),
+      # the wait for jobs (20 s) and the handoff of data (20 s) together
       terminationGracePeriodSeconds: 75
       # maps and counters are in memory, so the pods should not share a machine
       topologySpreadConstraints:

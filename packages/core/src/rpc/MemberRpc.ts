@@ -50,7 +50,6 @@
  * @stability unstable
  * @since 0.1.0
  */
-import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
 import type * as Headers from "effect/http/Headers"
@@ -58,9 +57,8 @@ import * as Layer from "effect/Layer"
 import * as RcMap from "effect/RcMap"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcClient from "effect/rpc/RpcClient"
-import { RpcClientDefect, RpcClientError } from "effect/rpc/RpcClientError"
+import type { RpcClientError } from "effect/rpc/RpcClientError"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import * as RpcSchema from "effect/rpc/RpcSchema"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
 import * as RpcServer from "effect/rpc/RpcServer"
 import type * as Scope from "effect/Scope"
@@ -69,7 +67,10 @@ import { ActionObserver } from "../internal/actions.ts"
 import { isLive, Membership } from "../membership/Membership.ts"
 import { LocalNode } from "../node/LocalNode.ts"
 import type { EndpointTaken, MemberRpcError } from "./errors.ts"
+import { type Attempt, CurrentAttempt, toTypedError } from "./internal/callErrors.ts"
+import * as GroupServer from "./internal/groupServer.ts"
 import * as Calls from "./internal/rpcClient.ts"
+import { isStreamRpc } from "./internal/rpcConnection.ts"
 import * as ServerProtocol from "./internal/rpcServer.ts"
 
 // -----------------------------------------------------------------------------
@@ -179,7 +180,14 @@ export const layerServerProtocol = (
 /**
  * Serves a group of RPCs to all members. `group.toLayer` provides the handlers.
  *
- * If a handler has a defect, only its own call fails, and the server logs the defect.
+ * **Details**
+ *
+ * If a handler has a defect, only its own call fails, and the server logs the defect with the name of the call. It logs
+ * at most 10 defects per minute.
+ *
+ * When the layer closes, the server refuses new calls with a `SocketOpenError`, and waits for the calls that it has
+ * accepted, except for streams. All servers of a node together wait at most 5 s. The server then interrupts the
+ * remaining handlers.
  *
  * @category layers
  * @since 0.1.0
@@ -194,19 +202,10 @@ export const layerServer = <Rpcs extends Rpc.Any>(
   never,
   MemberRpcError<EndpointTaken>,
   LocalNode | Rpc.ToHandler<Rpcs> | Rpc.Middleware<Rpcs> | Rpc.ServicesServer<Rpcs>
-> => {
-  const protocol = ServerProtocol.make(
-    options.endpoint ?? defaultEndpoint,
-    (tag) => isStreamRpc(group.requests.get(tag))
-  )
-  return RpcServer.layer(group, { disableFatalDefects: true, concurrency: options.concurrency }).pipe(
-    Layer.provide(Layer.effect(RpcServer.Protocol, protocol)),
+> =>
+  Layer.effectDiscard(GroupServer.make(group, options.endpoint ?? defaultEndpoint, options.concurrency)).pipe(
     Layer.provide(serialization)
   )
-}
-
-const isStreamRpc = (rpc: Rpc.Any | undefined): boolean =>
-  rpc !== undefined && RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
 
 const serialization = RpcSerialization.layerSchemaBinary()
 
@@ -226,9 +225,12 @@ export interface Client<Rpcs extends Rpc.Any> {
    *
    * A call fails with the errors of its RPC, or with an `RpcClientError`:
    *
-   * - `SocketOpenError`: the member was not reached, and **has not executed** the call;
+   * - `SocketOpenError`: the member was not reached or is stopping, and **has not executed** the call;
    * - `SocketCloseError`: the connection has ended during the call, and the member may have executed it;
-   * - `RpcClientDefect`: the handler has a defect, or a message is larger than 16 MiB.
+   * - `RpcClientDefect`: the handler has a defect, the member does not know the call, or a message violates its schema
+   *   or is larger than 16 MiB.
+   *
+   * The `message` of the error names the call, the member and the cause.
    */
   readonly to: (member: string) => RpcClient.RpcClient<Rpcs, RpcClientError>
 
@@ -244,14 +246,8 @@ export interface Client<Rpcs extends Rpc.Any> {
   ) => Effect.Effect<ReadonlyMap<string, Exit.Exit<A, E>>, never, R>
 }
 
-/** Converts a defect or an interruption of the handler into a typed error. */
-const typed = <E>(member: string, cause: Cause.Cause<E>): Cause.Cause<E | RpcClientError> => {
-  if (Cause.hasFails(cause)) return cause
-  const reason = Cause.hasDies(cause)
-    ? new RpcClientDefect({ message: `the handler at ${member} has a defect`, cause: Cause.squash(cause) })
-    : Calls.lostCall(member, "it has stopped the handler")
-  return Cause.fail(new RpcClientError({ reason }))
-}
+/** The number of elements that the queue of a stream holds, as in Effect's own client. */
+const defaultStreamBufferSize = 16
 
 /** A connection is closed after it has been idle for this long. */
 const idleTimeToLive = "1 minute"
@@ -285,17 +281,34 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
     const result: Record<string, unknown> = {}
     for (const [tag, rpc] of group.requests) {
       const isStream = isStreamRpc(rpc)
-      result[tag] = (payload: unknown, options?: { readonly asQueue?: boolean }) => {
-        const send = <A>(client: unknown) => (client as (...args: ReadonlyArray<unknown>) => A)(tag, payload, options)
+      result[tag] = (
+        payload: unknown,
+        options?: { readonly asQueue?: boolean; readonly streamBufferSize?: number }
+      ) => {
+        const sendOptions = isStream ? { ...options, asQueue: false } : options
+        const send = <A>(client: unknown) =>
+          (client as (...args: ReadonlyArray<unknown>) => A)(tag, payload, sendOptions)
         const connected = RcMap.get(clients, member)
-        if (isStream && options?.asQueue !== true) {
-          return Stream.unwrap(Effect.map(connected, send<Stream.Stream<unknown, RpcClientError>>)).pipe(
-            Stream.catchCause((cause) => Stream.failCause(typed(member, cause)))
-          )
+        if (isStream) {
+          const stream = Stream.suspend(() => {
+            const attempt: Attempt = { tag, member, isSent: false }
+            return Stream.unwrap(Effect.map(connected, send<Stream.Stream<unknown, RpcClientError>>)).pipe(
+              Stream.provideService(CurrentAttempt, attempt),
+              Stream.catchCause((cause) => Stream.failCause(toTypedError(attempt, cause)))
+            )
+          })
+          // Fill the queue from the stream, so that both have the same errors.
+          if (options?.asQueue !== true) return stream
+          return Stream.toQueue(stream, { capacity: options.streamBufferSize ?? defaultStreamBufferSize })
         }
-        const call = Effect.flatMap(connected, send<Effect.Effect<unknown, RpcClientError>>)
-        if (isStream) return call
-        const response = Effect.catchCause(Effect.scoped(call), (cause) => Effect.failCause(typed(member, cause)))
+        const response = Effect.suspend(() => {
+          const attempt: Attempt = { tag, member, isSent: false }
+          return Effect.flatMap(connected, send<Effect.Effect<unknown, RpcClientError>>).pipe(
+            Effect.scoped,
+            Effect.provideService(CurrentAttempt, attempt),
+            Effect.catchCause((cause) => Effect.failCause(toTypedError(attempt, cause)))
+          )
+        })
         return observer?.perform(
           { kind: "Call", subject: member, endpoint, method: tag, input: [payload], result: (value) => value },
           response

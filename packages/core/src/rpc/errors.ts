@@ -8,8 +8,8 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 
 /**
- * The node could not open a connection to a member, so the member has not executed the call. An `RpcClientError` with a
- * `SocketOpenError` has this error as its `cause`.
+ * The member has not executed the call, because the node could not open a connection to it, or because its server is
+ * stopping. An `RpcClientError` with a `SocketOpenError` has this error as its `cause`.
  *
  * @category errors
  * @since 0.1.0

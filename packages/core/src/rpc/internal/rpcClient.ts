@@ -6,26 +6,37 @@
  */
 import * as Effect from "effect/Effect"
 import * as RpcClient from "effect/rpc/RpcClient"
-import { RpcClientDefect, RpcClientError } from "effect/rpc/RpcClientError"
+import type { RpcClientError } from "effect/rpc/RpcClientError"
 import type { FromClientEncoded, FromServerEncoded, RequestEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
-import { SocketCloseError, SocketOpenError } from "effect/socket/Socket"
 import type { Address } from "../../Address.ts"
 import type { End } from "../../node/Connection.ts"
 import { Kernel, type KernelConnection } from "../../node/kernel.ts"
-import { MemberRpcError, NotCalled } from "../errors.ts"
+import * as CallErrors from "./callErrors.ts"
+import * as Notices from "./notices.ts"
 import { encode, maxSize, purposeOf, tooLarge } from "./rpcConnection.ts"
 
-export const lostCall = (member: string, problem: string): SocketCloseError =>
-  new SocketCloseError({ code: 1006, closeReason: `the call to ${member} was lost: ${problem}` })
+/** A request that was sent, and has no answer yet. */
+interface OpenRequest extends CallErrors.Call {
+  /** The id of the `RpcClient` that has sent the request. */
+  readonly clientId: number
+  /** The position of the request among all requests of its connection, from 1. */
+  readonly position: number
+}
 
 /** The state of the client on one connection. */
 interface Session {
   readonly connection: KernelConnection
   readonly parser: RpcSerialization.Parser
-  /** Maps the id of each open request to the id of the `RpcClient` that has sent it. */
-  readonly requests: Map<string | number, number>
+  /** The open requests, by their ids. */
+  readonly requests: Map<string | number, OpenRequest>
+  /** The number of requests that the client has sent on this connection. */
+  sent: number
+  /** Whether the server has said that it stops, and so ignores further requests. */
+  isServerStopping: boolean
 }
+
+const serverStops: End = { kind: "Refused", problem: "its server is stopping" }
 
 export const make = (member: string, endpoint: string) =>
   // The cast restores `reset`. `Protocol.make` keeps this additional field at run time, but omits it from its type.
@@ -42,31 +53,49 @@ const makeProtocol = (member: string, endpoint: string) =>
     /** Returns the address of the member while it is live. The member can be the node itself. */
     const liveAddress = () => member === node.id ? node.address : node.members.get(member)?.address
 
-    const notCalled = ({ kind, problem }: End) => {
-      const cause = new MemberRpcError({
-        reason: new NotCalled({ id: member, problem: `${problem} (endpoint ${endpoint})` })
-      })
-      const reason = new SocketOpenError({ kind: kind === "TimedOut" ? "Timeout" : "Unknown", cause })
-      return Effect.fail(new RpcClientError({ reason }))
+    /** Fails each open request for which `errorOf` returns an error. */
+    const failRequests = (
+      { requests }: Session,
+      errorOf: (request: OpenRequest) => RpcClientError | undefined
+    ) =>
+      Effect.forEach([...requests], ([requestId, request]) => {
+        const error = errorOf(request)
+        return error === undefined ? Effect.void : failRequest(requests, requestId, request, error)
+      }, { discard: true })
+
+    const failRequest = (
+      requests: Session["requests"],
+      requestId: string | number,
+      { clientId }: OpenRequest,
+      error: RpcClientError
+    ) => {
+      requests.delete(requestId)
+      return respond(clientId, { _tag: "ClientProtocolError", error, requestIds: [requestId] })
     }
 
-    const failAll = ({ requests }: Session, reason: RpcClientError["reason"]) => {
-      const error = new RpcClientError({ reason })
-      const open = [...requests]
-      requests.clear()
-      return Effect.forEach(
-        open,
-        ([requestId, clientId]) => respond(clientId, { _tag: "ClientProtocolError", error, requestIds: [requestId] }),
-        { discard: true }
-      )
+    const onNotice = (session: Session, notice: Notices.Notice) => {
+      if (notice._tag === "Stopping") {
+        session.isServerStopping = true
+        return failRequests(
+          session,
+          (request) =>
+            request.position > notice.accepted ? CallErrors.notCalled(request, endpoint, serverStops) : undefined
+        )
+      }
+      const request = session.requests.get(notice.requestId)
+      if (request === undefined) return Effect.void
+      return failRequest(session.requests, notice.requestId, request, CallErrors.refused(request, notice.problem))
     }
 
-    const deliver = ({ requests }: Session, response: FromServerEncoded) => {
+    const deliver = (session: Session, response: FromServerEncoded) => {
+      const notice = Notices.fromMessage(response)
+      if (notice !== undefined) return onNotice(session, notice)
+      const { requests } = session
       if (!("requestId" in response)) {
         if (response._tag === "Defect") requests.clear()
         return Effect.forEach([...clientIds], (clientId) => respond(clientId, response), { discard: true })
       }
-      const clientId = requests.get(response.requestId)
+      const clientId = requests.get(response.requestId)?.clientId
       if (clientId === undefined) return Effect.void
       if (response._tag === "Exit") requests.delete(response.requestId)
       return respond(clientId, response)
@@ -78,7 +107,7 @@ const makeProtocol = (member: string, endpoint: string) =>
         return Effect.forEach(responses, (response) => deliver(session, response), { discard: true })
       } catch (cause) {
         return Effect.andThen(
-          failAll(session, new RpcClientDefect({ message: `${member} has sent an invalid response`, cause })),
+          failRequests(session, (request) => CallErrors.unreadableAnswer(request, cause)),
           Effect.sync(() => session.connection.reset("it has sent an invalid response"))
         )
       }
@@ -101,28 +130,35 @@ const makeProtocol = (member: string, endpoint: string) =>
                 { kind: "BlockedTcp", severity: "Error", nodes: [member], gracePeriod: 15_000 }
               )
             }
-            return failAll(session, lostCall(member, problem))
+            return failRequests(session, (request) => CallErrors.lost(request, problem))
           }
         }
       )
-      const session = { connection, requests, parser: serialization.makeUnsafe() }
+      const session = { connection, requests, parser: serialization.makeUnsafe(), sent: 0, isServerStopping: false }
       return session
     }
 
-    const call = (clientId: number, request: RequestEncoded) => {
+    const call = (clientId: number, request: RequestEncoded, attempt: CallErrors.Attempt | undefined) => {
+      const { tag } = request
+      const notCalled = (end: End) => Effect.fail(CallErrors.notCalled({ tag, member }, endpoint, end))
       const address = liveAddress()
       if (address === undefined) return notCalled({ kind: "Ended", problem: "it is not a live member of the cluster" })
       if (current?.connection.peer.address !== address) current?.connection.reset("it has restarted at another address")
+      // Leave a stopping server after its last answer, because a new server may have replaced it by now.
+      if (current?.isServerStopping === true && current.requests.size === 0) {
+        current.connection.close(serverStops.problem)
+      }
       if (current === undefined || current.connection.end !== undefined) current = connect(address)
-      const { connection, parser, requests } = current
+      const session = current
+      const { connection, parser, requests } = session
       return connection.whenWritable(() => {
+        if (session.isServerStopping) return notCalled(serverStops)
         if (connection.end !== undefined) return notCalled(connection.end)
         const bytes = encode(parser, request)
-        if (bytes.length > maxSize) {
-          const reason = new RpcClientDefect({ message: tooLarge(bytes.length), cause: undefined })
-          return Effect.fail(new RpcClientError({ reason }))
-        }
-        requests.set(request.id, clientId)
+        if (bytes.length > maxSize) return Effect.fail(CallErrors.notSent({ tag, member }, tooLarge(bytes.length)))
+        session.sent++
+        requests.set(request.id, { tag, member, clientId, position: session.sent })
+        if (attempt !== undefined) attempt.isSent = true
         connection.writeUnsafe(bytes)
         return Effect.void
       })
@@ -145,7 +181,9 @@ const makeProtocol = (member: string, endpoint: string) =>
     return {
       reset,
       send: (clientId, message) =>
-        message._tag === "Request" ? Effect.suspend(() => call(clientId, message)) : Effect.sync(() => signal(message)),
+        message._tag === "Request"
+          ? Effect.withFiber((fiber) => call(clientId, message, fiber.getRef(CallErrors.CurrentAttempt)))
+          : Effect.sync(() => signal(message)),
       supportsAck: true,
       supportsTransferables: false,
       codecFor: serialization.codecFor

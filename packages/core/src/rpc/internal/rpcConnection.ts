@@ -1,5 +1,7 @@
 /** The code that both ends of an RPC connection share. */
+import type * as Rpc from "effect/rpc/Rpc"
 import type { FromClientEncoded, FromServerEncoded } from "effect/rpc/RpcMessage"
+import * as RpcSchema from "effect/rpc/RpcSchema"
 import type { Parser } from "effect/rpc/RpcSerialization"
 import { toUtf8 } from "../../internal/bytes.ts"
 
@@ -7,6 +9,9 @@ import { toUtf8 } from "../../internal/bytes.ts"
 export const maxSize = 16 * 1024 * 1024
 
 export const tooLarge = (size: number): string => `the message has ${size} bytes, and the limit is ${maxSize}`
+
+export const isStreamRpc = (rpc: Rpc.Any | undefined): boolean =>
+  rpc !== undefined && RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
 
 export const encode = (parser: Parser, message: FromClientEncoded | FromServerEncoded): Uint8Array => {
   const encoded = parser.encode(message) ?? ""

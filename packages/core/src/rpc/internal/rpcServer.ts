@@ -5,7 +5,7 @@
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
-import { constFalse, constTrue } from "effect/Function"
+import { constTrue } from "effect/Function"
 import * as Queue from "effect/Queue"
 import { constEof, type FromClientEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
@@ -13,7 +13,9 @@ import * as RpcServer from "effect/rpc/RpcServer"
 import type { Handlers } from "../../node/Connection.ts"
 import { Kernel, type KernelConnection } from "../../node/kernel.ts"
 import { EndpointTaken, fail } from "../errors.ts"
+import * as Notices from "./notices.ts"
 import { encode, maxSize, purposeOf, tooLarge } from "./rpcConnection.ts"
+import type { RunningCalls } from "./runningCalls.ts"
 
 export const callerHeader = "gossip-caller"
 
@@ -24,6 +26,10 @@ interface Client {
    * The ids of the calls with the option `discard` (the caller wants no result) whose handlers have not started yet.
    */
   readonly unstarted: Set<string | number>
+  /** Maps the id of each call without an answer to the function that removes it from the running calls. */
+  readonly unanswered: Map<string | number, () => void>
+  /** The number of requests that the server has accepted on this connection. */
+  accepted: number
 }
 
 /**
@@ -35,16 +41,33 @@ interface Client {
  */
 const discardId = (id: number): number => -id
 
-/** Returns whether the RPC with this tag is a stream. */
-type IsStream = (tag: string) => boolean
+/** What `layerServer` tells the protocol about its group of RPCs. */
+interface Group {
+  /** Returns whether the RPC with this tag is a stream. */
+  readonly isStream: (tag: string) => boolean
+  /** The protocol counts each call here, from its arrival until its answer. It does not count streams. */
+  readonly running: RunningCalls
+}
+
+/** The operations that `layerServer` needs in addition to Effect's protocol. */
+interface Controls {
+  /** Returns the name of the member behind a client id. */
+  readonly callerOf: (clientId: number) => string | undefined
+  /** Tells the caller why its request is invalid. Effect's own answer looks like a defect of the handler. */
+  readonly refuseInvalid: (clientId: number, requestId: string | number, problem: string) => Effect.Effect<void>
+  /** Ignores all further requests, and tells the clients so. */
+  readonly refuseNewCalls: () => void
+  /** Waits until the connections can close without discarding an answer. */
+  readonly awaitWritten: Effect.Effect<void>
+}
 
 /** Returns the client id under which Effect's server handles a message. */
-const route = (id: number, { unstarted }: Client, message: FromClientEncoded, isStream: IsStream): number => {
+const route = (id: number, { unstarted }: Client, message: FromClientEncoded, group: Group | undefined): number => {
   if (message._tag === "Interrupt") return unstarted.has(message.requestId) ? discardId(id) : id
   if (message._tag !== "Request" || message.discard !== true || message.isNotification === true) return id
   // Run a streaming RPC under the client's normal id even with `discard`, so that it ends with its connection. An
   // infinite stream without a reader would otherwise use the processor for ever.
-  if (isStream(message.tag)) return id
+  if (group?.isStream(message.tag) === true) return id
   // Do not track a request with an invalid id. Effect sends no `Exit` for it, so it would stay in `unstarted` for ever.
   if (typeof message.id !== "string" && typeof message.id !== "number") return id
   unstarted.add(message.id)
@@ -57,24 +80,47 @@ const withCaller = (message: FromClientEncoded, caller: string): FromClientEncod
   return { ...message, headers: [...others, [callerHeader, caller]] }
 }
 
-export const make = (endpoint: string, isStream: IsStream = constFalse) =>
+const notify = ({ connection, parser }: Client, notice: Notices.Notice): void =>
+  connection.writeUnsafe(encode(parser, Notices.toMessage(notice)))
+
+const removeUnanswered = ({ unanswered }: Client, requestId: string | number): void => {
+  const remove = unanswered.get(requestId)
+  unanswered.delete(requestId)
+  remove?.()
+}
+
+export const make = (endpoint: string, group?: Group) =>
+  // The cast restores the controls. `Protocol.make` keeps additional fields at run time, but omits them from its type.
+  Effect.map(makeProtocol(endpoint, group), (protocol) => protocol as typeof protocol & Controls)
+
+const makeProtocol = (endpoint: string, group: Group | undefined) =>
   RpcServer.Protocol.make(Effect.fnUntraced(function*(onRequest) {
     const node = yield* Kernel
     const serialization = yield* RpcSerialization.RpcSerialization
     const disconnects = yield* Queue.unbounded<number>()
     const clients = new Map<number, Client>()
     let nextId = 1
+    let isStopping = false
+
+    const handle = (id: number, client: Client, message: FromClientEncoded) => {
+      if (message._tag === "Interrupt") removeUnanswered(client, message.requestId)
+      if (message._tag === "Request") {
+        if (isStopping) return Effect.void
+        client.accepted++
+        const awaitsAnswer = message.isNotification !== true && !client.unanswered.has(message.id)
+        if (awaitsAnswer && group !== undefined && !group.isStream(message.tag)) {
+          client.unanswered.set(message.id, group.running.add())
+        }
+      }
+      return onRequest(route(id, client, message, group), withCaller(message, client.connection.peer.id))
+    }
 
     const receive = (id: number, client: Client, bytes: Uint8Array) => {
       const { connection, parser } = client
       const caller = connection.peer.id
       try {
         const messages = parser.decode(bytes) as ReadonlyArray<FromClientEncoded>
-        return Effect.forEach(
-          messages,
-          (message) => onRequest(route(id, client, message, isStream), withCaller(message, caller)),
-          { discard: true }
-        )
+        return Effect.forEach(messages, (message) => handle(id, client, message), { discard: true })
       } catch (cause) {
         connection.reset("it has sent an invalid request")
         return Effect.logWarning(
@@ -84,10 +130,11 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
       }
     }
 
-    const disconnect = Effect.fnUntraced(function*(id: number, { unstarted }: Client) {
+    const disconnect = Effect.fnUntraced(function*(id: number, client: Client) {
       clients.delete(id)
+      for (const requestId of client.unanswered.keys()) removeUnanswered(client, requestId)
       yield* Queue.offer(disconnects, id)
-      for (const requestId of unstarted) yield* onRequest(discardId(id), { _tag: "Interrupt", requestId })
+      for (const requestId of client.unstarted) yield* onRequest(discardId(id), { _tag: "Interrupt", requestId })
       // Send `Eof` (no more requests) for the client's `discardId`, so that Effect's server forgets that id when its
       // last handler has ended.
       yield* onRequest(discardId(id), constEof)
@@ -95,8 +142,10 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
 
     const accept = (connection: KernelConnection): Handlers => {
       const id = nextId++
-      const client: Client = { connection, parser: serialization.makeUnsafe(), unstarted: new Set() }
+      const parser = serialization.makeUnsafe()
+      const client: Client = { connection, parser, unstarted: new Set(), unanswered: new Map(), accepted: 0 }
       clients.set(id, client)
+      if (isStopping) notify(client, { _tag: "Stopping", accepted: 0 })
       return {
         // The server never closes an idle connection, because only the client knows whether more calls will follow.
         isBusy: constTrue,
@@ -107,7 +156,29 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
 
     yield* Effect.catch(node.serve(purposeOf(endpoint), accept), () => fail(new EndpointTaken({ endpoint })))
 
+    const controls: Controls = {
+      callerOf: (clientId) => clients.get(Math.abs(clientId))?.connection.peer.id,
+      refuseInvalid: (clientId, requestId, problem) =>
+        Effect.suspend(() => {
+          const client = clients.get(Math.abs(clientId))
+          if (client === undefined) return Effect.void
+          return client.connection.whenWritable(() =>
+            Effect.succeed(notify(client, { _tag: "Invalid", requestId, problem }))
+          )
+        }),
+      refuseNewCalls: () => {
+        isStopping = true
+        for (const client of clients.values()) notify(client, { _tag: "Stopping", accepted: client.accepted })
+      },
+      awaitWritten: Effect.suspend(() =>
+        Effect.forEach([...clients.values()], ({ connection }) => connection.whenWritable(() => Effect.void), {
+          discard: true
+        })
+      )
+    }
+
     return {
+      ...controls,
       disconnects,
       send: (clientId, response) =>
         Effect.suspend(() => {
@@ -119,6 +190,7 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
             // Die if the response is too large. The client then receives this defect as the response.
             if (bytes.length > maxSize) return Effect.die(new Error(tooLarge(bytes.length)))
             client.connection.writeUnsafe(bytes)
+            if (response._tag === "Exit") removeUnanswered(client, response.requestId)
             return Effect.void
           })
         }),

@@ -1,0 +1,85 @@
+/** The errors of a failed call. Each message names the call, the member and the cause. */
+import * as Cause from "effect/Cause"
+import * as Context from "effect/Context"
+import * as Formatter from "effect/Formatter"
+import * as Predicate from "effect/Predicate"
+import { RpcClientDefect, RpcClientError } from "effect/rpc/RpcClientError"
+import * as Schema from "effect/Schema"
+import * as SchemaIssue from "effect/SchemaIssue"
+import { SocketCloseError, SocketOpenError } from "effect/socket/Socket"
+import { describe } from "../../internal/causes.ts"
+import type { End } from "../../node/Connection.ts"
+import { MemberRpcError, NotCalled } from "../errors.ts"
+
+export interface Call {
+  /** The name of the RPC. */
+  readonly tag: string
+  readonly member: string
+}
+
+/** Has the message of its cause. Effect's own message is always "An error occurred during Open". */
+class ExplainedOpenError extends SocketOpenError {
+  override get message() {
+    return describe(this.cause)
+  }
+}
+
+/** The member has not executed the call, so the caller can repeat it. */
+export const notCalled = ({ member, tag }: Call, endpoint: string, { kind, problem }: End): RpcClientError => {
+  const reason = new NotCalled({ id: member, problem: `${problem} (call ${tag}, endpoint ${endpoint})` })
+  const cause = new MemberRpcError({ reason })
+  return new RpcClientError({
+    reason: new ExplainedOpenError({ kind: kind === "TimedOut" ? "Timeout" : "Unknown", cause })
+  })
+}
+
+/** The member may have executed the call. */
+export const lost = ({ member, tag }: Call, problem: string): RpcClientError => {
+  const closeReason = `the call ${tag} to ${member} was lost, and may have run: ${problem}`
+  return new RpcClientError({ reason: new SocketCloseError({ code: 1006, closeReason }) })
+}
+
+const defect = (message: string, cause: unknown): RpcClientError =>
+  new RpcClientError({ reason: new RpcClientDefect({ message, cause }) })
+
+const explain = (cause: unknown): string => {
+  if (!Predicate.isError(cause)) return Predicate.isString(cause) ? cause : Formatter.format(cause)
+  // If the constructor of a schema throws, only the cause of its error says which field is wrong.
+  return SchemaIssue.isIssue(cause.cause) ? SchemaIssue.defaultFormatter(cause.cause) : describe(cause)
+}
+
+/** The request has not left this node, because it is too large or violates its schema. */
+export const notSent = ({ member, tag }: Call, cause: unknown): RpcClientError =>
+  defect(`the call ${tag} to ${member} was not sent, because its request is invalid: ${explain(cause)}`, cause)
+
+/** The member has refused the request before any handler has run. */
+export const refused = ({ member, tag }: Call, problem: string): RpcClientError =>
+  defect(`${member} has refused the call ${tag}: ${problem}`, problem)
+
+export const unreadableAnswer = ({ member, tag }: Call, cause: unknown): RpcClientError =>
+  defect(
+    `could not decode the answer of ${member} to the call ${tag}, which may have run. ` +
+      `Give this call compatible schemas on both nodes: ${explain(cause)}`,
+    cause
+  )
+
+/** One execution of a call. The client protocol sets `isSent`, because a defect does not say where it has occurred. */
+export interface Attempt extends Call {
+  isSent: boolean
+}
+
+export const CurrentAttempt = Context.Reference<Attempt | undefined>(
+  "@effect-gossip/core/rpc/internal/callErrors/CurrentAttempt",
+  { defaultValue: () => undefined }
+)
+
+/** Converts a defect, or an interruption of the handler, into a typed error. */
+export const toTypedError = <E>(attempt: Attempt, cause: Cause.Cause<E>): Cause.Cause<E | RpcClientError> => {
+  if (Cause.hasFails(cause)) return cause
+  if (!Cause.hasDies(cause)) return Cause.fail(lost(attempt, "it has stopped the handler"))
+  const error = Cause.squash(cause)
+  if (!attempt.isSent) return Cause.fail(notSent(attempt, error))
+  // This `SchemaError` comes from this node. One with which the handler has died arrives as a plain `Error`.
+  if (Schema.isSchemaError(error)) return Cause.fail(unreadableAnswer(attempt, error))
+  return Cause.fail(defect(`the handler of ${attempt.tag} at ${attempt.member} has a defect: ${explain(error)}`, error))
+}

@@ -1,0 +1,118 @@
+/**
+ * Implements `MemberRpc.layerServer`: runs Effect's server for a group of RPCs, and adds the two things that it lacks.
+ *
+ * - **A log.** Effect's server only sends a defect to the caller. With the option `discard`, not even the caller would
+ *   learn of it.
+ * - **An orderly stop.** Effect's server interrupts all handlers when its scope closes. So this server first refuses
+ *   new calls, and waits for the running ones. It does not wait for streams, because a stream can be infinite.
+ */
+import * as Cause from "effect/Cause"
+import * as Clock from "effect/Clock"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import type * as Fiber from "effect/Fiber"
+import { constVoid } from "effect/Function"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import * as RpcServer from "effect/rpc/RpcServer"
+import { makeLogLimit } from "../../internal/listeners.ts"
+import { makeTimeBudget } from "../../internal/timeBudget.ts"
+import { Kernel } from "../../node/kernel.ts"
+import { isStreamRpc } from "./rpcConnection.ts"
+import * as ServerProtocol from "./rpcServer.ts"
+import { RunningCalls } from "./runningCalls.ts"
+
+/** The milliseconds for which all servers of a stopping node together wait for their calls. */
+const stopTimeout = 5000
+
+/** The servers of a node share one budget, because the layers of an application close one after another. */
+const budgets = new WeakMap<Kernel, ReturnType<typeof makeTimeBudget>>()
+
+const budgetOf = (node: Kernel, clock: Clock.Clock) => {
+  const budget = budgets.get(node) ?? makeTimeBudget(clock, stopTimeout)
+  budgets.set(node, budget)
+  return budget
+}
+
+const describeInvalid = ({ message, reason }: RpcServer.InvalidRequest, endpoint: string): string => {
+  if (reason === "UnknownTag") {
+    return `the server of the endpoint ${endpoint} does not know this call. Deploy its handler before its callers`
+  }
+  if (reason !== "InvalidPayload") return message
+  return `the server could not decode the payload. Give this call compatible schemas on both nodes: ${message}`
+}
+
+export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
+  group: RpcGroup.RpcGroup<Rpcs>,
+  endpoint: string,
+  concurrency: number | "unbounded" | undefined
+) {
+  const node = yield* Kernel
+  const inBudget = budgetOf(node, yield* Clock.Clock)
+  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const isStream = (tag: string) => isStreamRpc(group.requests.get(tag))
+  const running = new RunningCalls()
+  const protocol = yield* ServerProtocol.make(endpoint, { isStream, running })
+
+  // Each kind of line has its own limit, so that the invalid calls of another release do not hide a defect.
+  const limitDefects = makeLogLimit()
+  const limitInvalidCalls = makeLogLimit()
+  const annotate = Effect.annotateLogs({ node: node.id, endpoint })
+
+  /** Each defect of a handler ends here. That includes a result that is too large, or that violates its schema. */
+  const onDefect = (tag: string, cause: Cause.Cause<unknown>): Effect.Effect<void> =>
+    limitDefects(annotate(Effect.logError(`the handler of ${tag} has a defect`, cause)))
+
+  /**
+   * Watches the fiber of a handler, and calls `onEnd` when the handler has ended. `Effect.onExit` would not do here:
+   * if a handler returns something other than an Effect, Effect ends the fiber without running its error handlers.
+   */
+  const watch = (fiber: Fiber.Fiber<unknown, unknown>, tag: string, onEnd: () => void): void => {
+    fiber.addObserver((exit) => {
+      // A handler can return a `Deferred`, and complete it later.
+      if (Exit.isSuccess(exit) && Deferred.isDeferred(exit.value)) {
+        return watch(fork(Deferred.await(exit.value)), tag, onEnd)
+      }
+      if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) fork(onDefect(tag, exit.cause))
+      onEnd()
+    })
+  }
+
+  const onInvalidRequest = (invalid: RpcServer.InvalidRequest) => {
+    const { clientId, request } = invalid
+    const problem = describeInvalid(invalid, endpoint)
+    const text = `refused the call ${request.tag} from ${protocol.callerOf(clientId)}: ${problem}`
+    return Effect.andThen(
+      limitInvalidCalls(annotate(Effect.logWarning(text))),
+      protocol.refuseInvalid(clientId, request.id, problem)
+    )
+  }
+
+  const server = RpcServer.make(group, {
+    concurrency,
+    disableFatalDefects: true,
+    onInvalidRequest,
+    onRequest: (handler, { discard, tag }) =>
+      Effect.withFiber((fiber) => {
+        // The protocol counts each call until its answer. With `discard`, the handler runs on after that answer.
+        watch(fiber, tag, discard === true && !isStream(tag) ? running.add() : constVoid)
+        return handler
+      })
+  })
+  yield* Effect.forkScoped(Effect.provideService(server, RpcServer.Protocol, protocol))
+
+  const finishCalls = Effect.gen(function*() {
+    protocol.refuseNewCalls()
+    const finished = Effect.andThen(running.awaitIdle, protocol.awaitWritten)
+    // A simulated crash closes the transport first. It must end the handlers at once, as a real crash does.
+    const isInTime = yield* inBudget(Effect.as(Effect.raceFirst(finished, node.awaitTransportClosed), true))
+    if (isInTime === true || running.count === 0) return
+    const calls = running.count === 1 ? "1 call" : `${running.count} calls`
+    const text = `the server of the endpoint ${endpoint} stops, and interrupts ${calls} that did not end within ` +
+      `the ${stopTimeout / 1000} s which the servers of a node share. Move long work out of the handlers`
+    yield* annotate(Effect.logWarning(text))
+  })
+  // Finalizers run in reverse order, so this one runs before Effect's server interrupts its handlers.
+  yield* Effect.addFinalizer(() => finishCalls)
+})
