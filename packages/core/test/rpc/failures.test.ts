@@ -1,6 +1,6 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import { Deferred, Effect, Layer, Queue, Schema, type Scope, Stream } from "effect"
+import { type Cause, Deferred, Effect, Layer, Queue, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import type { RpcClientError } from "effect/rpc/RpcClientError"
 import * as MemberRpc from "../../src/rpc/MemberRpc.ts"
@@ -33,12 +33,12 @@ const planted = new Error("planted defect")
 
 const Handlers = Served.toLayer({
   Die: () => Effect.die(planted),
-  Throw: () => {
+  Throw: (): Effect.Effect<void> => {
     throw planted
   },
   DieLater: () =>
     Effect.tap(Deferred.make<void>(), (result) => Effect.forkDetach(Effect.delay(Deferred.die(result, planted), 100))),
-  NoEffect: () => Promise.resolve() as never,
+  NoEffect: (): Effect.Effect<void> => Promise.resolve() as never,
   Lines: () => Stream.concat(Stream.make("first"), Stream.die(planted)),
   Half: () => Effect.succeed(0.5),
   Huge: () => Effect.succeed(new Uint8Array(17_000_000)),
@@ -50,7 +50,8 @@ const Handlers = Served.toLayer({
 })
 
 type Client = MemberRpc.Client<RpcGroup.Rpcs<typeof Called>>
-type Call = (n1: ReturnType<Client["to"]>, client: Client) => Effect.Effect<unknown, unknown, Scope.Scope>
+type CallError = RpcClientError | Cause.Done | Cause.TimeoutError
+type Call = (n1: ReturnType<Client["to"]>, client: Client) => Effect.Effect<unknown, CallError, Scope.Scope>
 
 /** Makes a call from n0. Returns its error, if any, and the log lines of the servers. */
 const run = (call: Call) => {

@@ -25,11 +25,11 @@ interface Fixture {
   readonly start: <A, E>(
     calls: (n1: Peer) => Effect.Effect<A, E>,
     endpoint?: string
-  ) => Effect.Effect<Fiber.Fiber<A, E>, unknown>
+  ) => Effect.Effect<Fiber.Fiber<A, E>>
 }
 
 /** Runs two nodes. Each has a server for the default endpoint, and one for the endpoint `serial`. */
-const cluster = (test: (fixture: Fixture) => Effect.Effect<void, unknown, Scope.Scope>) => {
+const cluster = <E>(test: (fixture: Fixture) => Effect.Effect<void, E, Scope.Scope>) => {
   const handlers = { started: 0, finished: 0, interrupted: 0 }
   const Handlers = Api.toLayer({
     Work: Effect.fnUntraced(function*({ millis, size = 0 }) {
@@ -52,7 +52,7 @@ const cluster = (test: (fixture: Fixture) => Effect.Effect<void, unknown, Scope.
         sim.on(
           "n0",
           Effect.flatMap(MemberRpc.client(Api, { endpoint }), (client) => Effect.forkScoped(calls(client.to("n1"))))
-        )
+        ).pipe(Effect.orDie)
       yield* test({ sim, handlers, lines, start })
     }))
 }
@@ -93,7 +93,7 @@ describe("a server that stops", () => {
   it("refuses a call on a new connection while it waits", () =>
     cluster(Effect.fnUntraced(function*({ sim, start }) {
       yield* start((n1) => n1.Work({ millis: 3000 }))
-      const late = yield* start((n1) => Effect.delay(Effect.flip(n1.Work({ millis: 0 })), 1000))
+      const late = yield* start((n1) => Effect.delay(Effect.flip(Effect.asVoid(n1.Work({ millis: 0 }))), 1000))
       yield* sim.advance("500 millis")
       yield* sim.stop("n1")
       assert.match((yield* Fiber.join(late)).message, /^SocketOpenError.*n1.*is stopping.*Work/)
@@ -141,7 +141,7 @@ describe("a server that stops", () => {
 
   it("the servers of a node share one wait of 5 s, and log how many calls they interrupt", () =>
     cluster(Effect.fnUntraced(function*({ handlers, lines, sim, start }) {
-      const call = yield* start((n1) => Effect.flip(n1.Work({ millis: 60_000 })))
+      const call = yield* start((n1) => Effect.flip(Effect.asVoid(n1.Work({ millis: 60_000 }))))
       yield* start((n1) => n1.Work({ millis: 60_000 }, { discard: true }))
       yield* start((n1) => n1.Work({ millis: 60_000 }), "serial")
       yield* sim.advance("500 millis")

@@ -45,7 +45,7 @@ const defect = (message: string, cause: unknown): RpcClientError =>
 const explain = (cause: unknown): string => {
   if (!Predicate.isError(cause)) return Predicate.isString(cause) ? cause : Formatter.format(cause)
   // If the constructor of a schema throws, only the cause of its error says which field is wrong.
-  return SchemaIssue.isIssue(cause.cause) ? SchemaIssue.defaultFormatter(cause.cause) : describe(cause)
+  return SchemaIssue.isIssue(cause.cause) ? SchemaIssue.makeFormatterDefault()(cause.cause) : describe(cause)
 }
 
 /** The request has not left this node, because it is too large or violates its schema. */

@@ -71,7 +71,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   const watch = (fiber: Fiber.Fiber<unknown, unknown>, tag: string, onEnd: () => void): void => {
     fiber.addObserver((exit) => {
       // A handler can return a `Deferred`, and complete it later.
-      if (Exit.isSuccess(exit) && Deferred.isDeferred(exit.value)) {
+      if (Exit.isSuccess(exit) && Deferred.isDeferred<unknown, never>(exit.value)) {
         return watch(fork(Deferred.await(exit.value)), tag, onEnd)
       }
       if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) fork(onDefect(tag, exit.cause))
