@@ -121,8 +121,8 @@ describe("a server that stops", () => {
 
   it("sends a large answer to its end", () =>
     cluster(Effect.fnUntraced(function*({ sim, start }) {
-      yield* sim.inject(Fault.link(["n0"], { bandwidth: 4_000_000, latency: 5 }))
-      const call = yield* start((n1) => outcomeOf(n1.Work({ millis: 1000, size: 3_000_000 })))
+      yield* sim.inject(Fault.link(["n0"], { bandwidth: 2_000_000, latency: 5 }))
+      const call = yield* start((n1) => outcomeOf(n1.Work({ millis: 1000, size: 6_000_000 })))
       yield* sim.advance("500 millis")
       yield* sim.stop("n1")
       yield* sim.advance("15 seconds")

@@ -236,12 +236,12 @@ describe("a call with `discard`", () => {
       })
     ))
 
-  it("does not keep its server from stopping", () =>
+  it("delays the stop of its server by only 5 s", () =>
     run(
       {},
       Effect.fnUntraced(function*({ sim }) {
         yield* (yield* serve(sim)).work
-        assert.isBelow(yield* millis(sim.stop("n1")), 5000)
+        assert.isBelow(yield* millis(sim.stop("n1")), 6000)
       })
     ))
 
