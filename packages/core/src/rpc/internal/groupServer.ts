@@ -16,6 +16,7 @@ import { constVoid } from "effect/Function"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as RpcServer from "effect/rpc/RpcServer"
+import { ReportDefect } from "../../internal/defects.ts"
 import { makeLogLimit } from "../../internal/listeners.ts"
 import { makeTimeBudget } from "../../internal/timeBudget.ts"
 import { Kernel } from "../../node/kernel.ts"
@@ -51,6 +52,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   const node = yield* Kernel
   const inBudget = budgetOf(node, yield* Clock.Clock)
   const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const reportDefect = yield* ReportDefect
   const isStream = (tag: string) => isStreamRpc(group.requests.get(tag))
   const running = new RunningCalls()
   const protocol = yield* ServerProtocol.make(endpoint, { isStream, running })
@@ -61,8 +63,10 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   const annotate = Effect.annotateLogs({ node: node.id, endpoint })
 
   /** Each defect of a handler ends here. That includes a result that is too large, or that violates its schema. */
-  const onDefect = (tag: string, cause: Cause.Cause<unknown>): Effect.Effect<void> =>
-    limitDefects(annotate(Effect.logError(`the handler of ${tag} has a defect`, cause)))
+  const onDefect = (tag: string, cause: Cause.Cause<unknown>): void => {
+    reportDefect(`the handler of ${tag}`, cause)
+    fork(limitDefects(annotate(Effect.logError(`the handler of ${tag} has a defect`, cause))))
+  }
 
   /**
    * Watches the fiber of a handler, and calls `onEnd` when the handler has ended. `Effect.onExit` would not do here:
@@ -74,7 +78,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
       if (Exit.isSuccess(exit) && Deferred.isDeferred<unknown, never>(exit.value)) {
         return watch(fork(Deferred.await(exit.value)), tag, onEnd)
       }
-      if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) fork(onDefect(tag, exit.cause))
+      if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) onDefect(tag, exit.cause)
       onEnd()
     })
   }
