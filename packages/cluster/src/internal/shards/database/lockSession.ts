@@ -1,8 +1,8 @@
 /**
  * A session of PostgreSQL that holds advisory locks.
  *
- * The session fails at its first error, or when the database has not answered for `lockTimeout`. A failed session runs
- * no further statement, but keeps its locks until its scope closes.
+ * The session fails at its first error, when the database has not answered for `lockTimeout`, or when Effect's storage
+ * gives up the connection. A failed session runs no further statement, but keeps its locks until its scope closes.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -67,15 +67,29 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     return answer
   }, Effect.tapError((error) => Deferred.fail(failure, error)))
 
-  const connection: Connection = {
-    execute: (...args) => run(pooled.execute(...args)),
-    executeRaw: (...args) => run(pooled.executeRaw(...args)),
-    executeValues: (...args) => run(pooled.executeValues(...args)),
-    executeValuesUnprepared: (...args) => run(pooled.executeValuesUnprepared(...args)),
-    executeUnprepared: (...args) => run(pooled.executeUnprepared(...args)),
-    executeStream: (...args) => pooled.executeStream(...args)
-  }
-  const execute = (statement: string) => connection.executeValuesUnprepared(statement, [])
+  /**
+   * Lends the connection to Effect's storage until the scope closes. The storage closes that scope when one of its
+   * operations times out or is interrupted, and a finalizer of the storage then tries to free all locks. The entities
+   * still run at that moment, so the session fails instead of sending the statement.
+   *
+   * Each statement checks the scope, because a finalizer that is added here would run after the one of the storage.
+   */
+  const reserve = Effect.map(Effect.scope, (loan): Connection => {
+    const runOnLoan = <A>(statement: Effect.Effect<A, SqlError>) =>
+      Effect.gen(function*() {
+        if (loan.state._tag === "Closed") yield* fail("an operation on the locks has timed out or was interrupted")
+        return yield* run(statement)
+      })
+    return {
+      execute: (...args) => runOnLoan(pooled.execute(...args)),
+      executeRaw: (...args) => runOnLoan(pooled.executeRaw(...args)),
+      executeValues: (...args) => runOnLoan(pooled.executeValues(...args)),
+      executeValuesUnprepared: (...args) => runOnLoan(pooled.executeValuesUnprepared(...args)),
+      executeUnprepared: (...args) => runOnLoan(pooled.executeUnprepared(...args)),
+      executeStream: (...args) => pooled.executeStream(...args)
+    }
+  })
+  const execute = (statement: string) => run(pooled.executeValuesUnprepared(statement, []))
   const readBackend = Effect.map(execute(`SELECT ${SharedSessions.backend}`), (rows) => String(rows[0]![0]))
   const backend = yield* readBackend
   const [server = "", pid = ""] = backend.split(" ")
@@ -98,7 +112,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   )
 
   return {
-    connection,
+    reserve,
     execute,
     backend,
     server,

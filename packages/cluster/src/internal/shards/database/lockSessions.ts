@@ -6,8 +6,8 @@
  * another runner could start the same entities while they still run here.
  *
  * Each session gets a new `SqlRunnerStorage` of Effect, so that the error recovery of that storage is never used. That
- * recovery would free the locks at the first error. After one failed attempt to connect, it would also wait for a third
- * of `shardLockExpiration`.
+ * recovery would free the locks at the first error or timeout. After one failed attempt to connect, it would also wait
+ * for a third of `shardLockExpiration`.
  */
 import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -37,11 +37,11 @@ const reopenPause = 100
 
 const sharedError = LockSession.sessionError(`${SharedSessions.problem}. ${SharedSessions.remedy}`)
 
-/** Returns a client that always reserves the same connection. */
-const reserving = (sql: SqlClient, connection: Connection): SqlClient =>
+/** Returns a client that always reserves the connection of a lock session. */
+const reserving = (sql: SqlClient, session: LockSession.LockSession): SqlClient =>
   new Proxy(sql, {
     get: (target, key, client) => {
-      if (key === "reserve") return Effect.succeed(connection)
+      if (key === "reserve") return session.reserve
       if (key === "withoutTransforms") return () => client
       return Reflect.get(target, key)
     }
@@ -79,7 +79,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
   const wrap = Effect.fnUntraced(function*(pooled: Connection) {
     const locks = yield* LockSession.make(pooled, times, now)
     const services = yield* Layer.build(Layer.fresh(SqlRunnerStorage.layerStorage({}))).pipe(
-      Effect.provideService(SqlClient, reserving(sql, locks.connection)),
+      Effect.provideService(SqlClient, reserving(sql, locks)),
       Effect.provideService(ShardingConfig, config)
     )
     const session: Session = { ...locks, storage: Context.get(services, RunnerStorage) }

@@ -85,7 +85,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   const inSession = <A, E>(use: (session: Session) => Effect.Effect<A, E>) =>
     PersistenceError.refail(Effect.flatMap(sessions.usable, (session) => within(session, use(session))))
 
-  /** Takes this runner's lock, unless the session has it. */
+  /** Takes this runner's lock and sets the idle timeout, unless the session already has the lock. */
   const claim = Effect.fnUntraced(function*(session: Session) {
     const machineId = registered
     if (machineId === undefined || claims.get(session) === machineId) return
@@ -127,6 +127,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
 
   const acquire: typeof table.acquire = (address, shards) =>
     inSession(Effect.fnUntraced(function*(session) {
+      // Set the idle timeout first. A new session has `shardLockExpiration` as its timeout, which can be too short.
+      yield* claim(session)
       const locked = yield* session.storage.acquire(address, shards)
       if (locked.length === 0) return []
       const rows = yield* session.execute(owners.record(session, locked.map(keyOf)))

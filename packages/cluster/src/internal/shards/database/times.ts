@@ -25,7 +25,10 @@ export const expiringLocks = (config: ShardingConfig["Service"]): Times => {
   return { lockTimeout, checkInterval: Math.min(10_000, lockTimeout / 2), listInterval: 3000, recoveryTime: 0 }
 }
 
-/** The times for PostgreSQL's advisory locks. The server ends a lock session that is idle for `sessionTimeout`. */
+/**
+ * The times for PostgreSQL's advisory locks. The server ends a lock session that is idle for `sessionTimeout`. That
+ * time can exceed a short `shardLockExpiration`, because the entities always need the same time to stop.
+ */
 export const advisoryLocks = (config: ShardingConfig["Service"], requestedTimeout: number) => {
   const { expiration, interval } = lockTimes(config)
   const lockTimeout = Math.min(requestedTimeout, usable * expiration)
@@ -34,7 +37,7 @@ export const advisoryLocks = (config: ShardingConfig["Service"], requestedTimeou
     checkInterval: Math.min(1000, lockTimeout / 3),
     listInterval: 1000,
     recoveryTime: 3000,
-    sessionTimeout: Math.ceil(Math.min(expiration, lockTimeout + interval + stopTime))
+    sessionTimeout: Math.ceil(lockTimeout + interval + stopTime)
   }
 }
 
