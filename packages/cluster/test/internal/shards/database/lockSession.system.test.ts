@@ -48,7 +48,8 @@ describe.skipIf(Postgres.isSkipped)("a lock session with a short shardLockExpira
     assert.isTrue(yield* owner.tryAcquire)
 
     // The heartbeat of the refresh waits for this transaction.
-    yield* sql.withTransaction(Effect.andThen(sql`SELECT FROM cluster_runners FOR UPDATE`, Effect.flip(owner.refresh)))
+    const lockRows = sql`SELECT FROM cluster_runners FOR UPDATE`
+    assert.isTrue(yield* sql.withTransaction(Effect.andThen(lockRows, Effect.isFailure(owner.refresh))))
     // Let the session run any statement that has waited behind the heartbeat.
     yield* Effect.sleep("300 millis")
     assert.isFalse(yield* other.tryAcquire)
