@@ -62,7 +62,7 @@ describe("a channel", () => {
   })
 
   it("logs the exception of a listener, and delivers the next message", async () => {
-    const { a, b, cluster, lines } = await threeNodes()
+    const { a, b, cluster, lines } = await threeNodes({ allowDefects: true })
     const received: Array<string> = []
     const failure = new Error("broken")
     b.channel<string>("words").subscribe((word) => {

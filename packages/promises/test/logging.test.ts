@@ -10,7 +10,7 @@ const fail = () => {
 it("passes the message and the exception to a logger of winston", async () => {
   const stream = new PassThrough()
   const logger = winston.createLogger({ level: "error", transports: new winston.transports.Stream({ stream }) })
-  const { a, cluster } = await threeNodes({ logger: logger.child({ part: "gossip" }) })
+  const { a, cluster } = await threeNodes({ logger: logger.child({ part: "gossip" }), allowDefects: true })
   a.channel("orders").subscribe(fail)
 
   await a.channel("orders").publish(1)
@@ -28,7 +28,7 @@ it("refuses a logger that lacks a method", async () => {
 })
 
 it("logs 10 failures in a minute, and later says how many it has skipped", async () => {
-  const { a, cluster, lines } = await threeNodes()
+  const { a, cluster, lines } = await threeNodes({ allowDefects: true })
   const orders = a.channel("orders")
   orders.subscribe(fail)
 

@@ -262,7 +262,7 @@ const defective = Layer.effect(
 for (const [writer, reader] of [["n0", "n1"], ["n1", "n0"]] as const) {
   it.simulation(
     `an invalidation of ${writer} survives defects at n1`,
-    { ...pair, protocol: defective },
+    { ...pair, protocol: defective, allowDefects: true },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
       yield* sim.on(reader, get())

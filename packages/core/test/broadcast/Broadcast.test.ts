@@ -182,7 +182,7 @@ describe("Broadcast", () => {
   })
 
   it("survives a subscriber that throws", () => {
-    Simulation.runUnsafe({ nodes: 3, layer: topics }, (sim) =>
+    Simulation.runUnsafe({ nodes: 3, allowDefects: true, layer: topics }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const heard: Array<string> = []
@@ -253,31 +253,40 @@ describe("Broadcast", () => {
   describe("after a defect", () => {
     it("the node restarts, the current publisher fails with Broken, and all streams continue", () => {
       const layer = Layer.mergeAll(Numbers.layer.pipe(Layer.provide(breaking)), Others.layer)
-      Simulation.runUnsafe({ nodes: 3, protocol: breaking, layer }, (sim) =>
-        Effect.gen(function*() {
-          yield* agree(sim)
-          const [own, other] = [yield* collect(sim, "n0"), yield* collect(sim, "n1")]
-          yield* publish(sim, "n0", 1)
-          const failing = yield* Effect.forkScoped(Effect.flip(publish(sim, "n0", 60)))
-          yield* sim.advance("5 seconds")
-          const error = yield* Fiber.join(failing)
-          assert(error._tag === "GossipError")
-          assert.strictEqual(error.reason._tag, "Broken")
-          assert.strictEqual(sim.count("n0", GossipMetrics.restarts), 1)
-          yield* agree(sim)
-          yield* publish(sim, "n0", 2)
-          yield* publish(sim, "n1", 3)
-          yield* sim.advance("1 second")
-          assert.sameMembers(own.told.filter((n) => n !== 60), [1, 2, 3])
-          assert.sameMembers(other.told.filter((n) => n !== 60), [1, 2, 3])
-          // the restarted state machine knows the strategy of the topic
-          assert.isAtLeast((yield* reports(sim, "n0")).get("own")!.published, 2)
-        }))
+      Simulation.runUnsafe(
+        { nodes: 3, allowDefects: true, protocol: breaking, layer },
+        (sim) =>
+          Effect.gen(function*() {
+            yield* agree(sim)
+            const [own, other] = [yield* collect(sim, "n0"), yield* collect(sim, "n1")]
+            yield* publish(sim, "n0", 1)
+            const failing = yield* Effect.forkScoped(Effect.flip(publish(sim, "n0", 60)))
+            yield* sim.advance("5 seconds")
+            const error = yield* Fiber.join(failing)
+            assert(error._tag === "GossipError")
+            assert.strictEqual(error.reason._tag, "Broken")
+            assert.strictEqual(sim.count("n0", GossipMetrics.restarts), 1)
+            yield* agree(sim)
+            yield* publish(sim, "n0", 2)
+            yield* publish(sim, "n1", 3)
+            yield* sim.advance("1 second")
+            assert.sameMembers(own.told.filter((n) => n !== 60), [1, 2, 3])
+            assert.sameMembers(other.told.filter((n) => n !== 60), [1, 2, 3])
+            // the restarted state machine knows the strategy of the topic
+            assert.isAtLeast((yield* reports(sim, "n0")).get("own")!.published, 2)
+          })
+      )
     })
 
     it("when the node stops for good, its streams and publishers fail", () => {
       Simulation.runUnsafe(
-        { nodes: 2, protocol: breaking, layer: topics, gossip: { defectRetryPolicy: Schedule.recurs(0) } },
+        {
+          nodes: 2,
+          allowDefects: true,
+          protocol: breaking,
+          layer: topics,
+          gossip: { defectRetryPolicy: Schedule.recurs(0) }
+        },
         (sim) =>
           Effect.gen(function*() {
             yield* agree(sim)

@@ -17,39 +17,43 @@ class Visits extends ReplicatedCrdt.Service<Visits>()("Visits", { crdt: PNCounte
 const options = { nodes: 2, layer: Layer.mergeAll(Prices.layer, Players.layer, Visits.layer) }
 
 describe("listen", () => {
-  it.simulation("continues with each change although the handler throws", options, (sim) =>
-    Effect.gen(function*() {
-      const { layer, lines } = recordListenerLogs()
-      const seen: Record<string, Array<unknown>> = {}
-      const record = (source: string, event: unknown): Effect.Effect<void> => {
-        seen[source] = [...seen[source] ?? [], event]
-        throw new Error("boom")
-      }
-      const listen = Effect.all([
-        Prices.use((prices) => prices.listen(({ _tag }) => record("map Prices", _tag))),
-        Players.use((players) => players.listen(({ key }) => record("presence Players", key))),
-        Visits.use((visits) => visits.listen((value) => record("CRDT Visits", value))),
-        Membership.use((membership) => membership.listen(({ _tag }) => record("the membership", _tag)))
-      ])
-      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
-      yield* sim.on("n0", Effect.provide(listen, layer))
-      yield* sim.advance("2 seconds")
-      for (const key of ["a", "b"]) {
-        yield* sim.on("n1", Prices.use((prices) => prices.set(key, 1)))
-        yield* sim.on("n1", Players.use((players) => players.set(key, 1)))
-        yield* sim.on("n1", Visits.use((visits) => visits.update(PNCounter.increment)))
+  it.simulation(
+    "continues with each change although the handler throws",
+    { ...options, allowDefects: true },
+    (sim) =>
+      Effect.gen(function*() {
+        const { layer, lines } = recordListenerLogs()
+        const seen: Record<string, Array<unknown>> = {}
+        const record = (source: string, event: unknown): Effect.Effect<void> => {
+          seen[source] = [...seen[source] ?? [], event]
+          throw new Error("boom")
+        }
+        const listen = Effect.all([
+          Prices.use((prices) => prices.listen(({ _tag }) => record("map Prices", _tag))),
+          Players.use((players) => players.listen(({ key }) => record("presence Players", key))),
+          Visits.use((visits) => visits.listen((value) => record("CRDT Visits", value))),
+          Membership.use((membership) => membership.listen(({ _tag }) => record("the membership", _tag)))
+        ])
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+        yield* sim.on("n0", Effect.provide(listen, layer))
         yield* sim.advance("2 seconds")
-      }
-      assert.deepStrictEqual(seen, {
-        "map Prices": ["Set", "Set"],
-        "presence Players": ["a", "b"],
-        "CRDT Visits": [0, 1, 2],
-        "the membership": ["Joined", "Joined"]
+        for (const key of ["a", "b"]) {
+          yield* sim.on("n1", Prices.use((prices) => prices.set(key, 1)))
+          yield* sim.on("n1", Players.use((players) => players.set(key, 1)))
+          yield* sim.on("n1", Visits.use((visits) => visits.update(PNCounter.increment)))
+          yield* sim.advance("2 seconds")
+        }
+        assert.deepStrictEqual(seen, {
+          "map Prices": ["Set", "Set"],
+          "presence Players": ["a", "b"],
+          "CRDT Visits": [0, 1, 2],
+          "the membership": ["Joined", "Joined"]
+        })
+        for (const [source, events] of Object.entries(seen)) {
+          assert.lengthOf(lines.filter(({ text }) => text.includes(`of ${source} has failed`)), events.length)
+        }
       })
-      for (const [source, events] of Object.entries(seen)) {
-        assert.lengthOf(lines.filter(({ text }) => text.includes(`of ${source} has failed`)), events.length)
-      }
-    }))
+  )
 
   it.simulation(
     "subscribes before it returns, but calls the handler only later",

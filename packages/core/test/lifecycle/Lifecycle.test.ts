@@ -36,7 +36,7 @@ describe("Lifecycle", () => {
     const given: Array<string> = []
     const layer = layerHandoff("n0", given).pipe(Layer.provide(layerHandoff("n0", given)), Layer.provide(Broken))
     Simulation.runUnsafe(
-      { nodes: 2, layer: (_, index) => index === 1 ? layer : Layer.empty },
+      { nodes: 2, allowDefects: true, layer: (_, index) => index === 1 ? layer : Layer.empty },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.advance("5 seconds")
@@ -53,7 +53,7 @@ describe("Lifecycle", () => {
       Lifecycle.Lifecycle.use(({ hasJoined, onRefusal }) => onRefusal(() => hasJoined() && throws()))
     )
     Simulation.runUnsafe(
-      { nodes: 2, layer: (_, index) => index === 1 ? layer : Layer.empty },
+      { nodes: 2, allowDefects: true, layer: (_, index) => index === 1 ? layer : Layer.empty },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.advance("5 seconds")

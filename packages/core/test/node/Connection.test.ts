@@ -67,7 +67,7 @@ describe("a connection", () => {
   }
   for (const [place, accept] of Object.entries(defects)) {
     it(`ends alone after a defect in ${place}, and the log names its purpose`, () =>
-      run({ nodes: 2 }, (sim, lines) =>
+      run({ nodes: 2, allowDefects: true }, (sim, lines) =>
         Effect.gen(function*() {
           const [, acceptor] = yield* nodesOf(sim)
           yield* acceptor.serve("test/broken", accept)
@@ -105,7 +105,7 @@ describe("announcements", () => {
       })))
 
   it("leave out a value that is too large or has a defect, and keep the others", () =>
-    run({ nodes: 2 }, (sim, lines) =>
+    run({ nodes: 2, allowDefects: true }, (sim, lines) =>
       Effect.gen(function*() {
         const [, node] = yield* nodesOf(sim)
         yield* node.announce("large", () => new Uint8Array(4097))

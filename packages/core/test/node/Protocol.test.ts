@@ -58,7 +58,7 @@ const assertNoSuspicion = Effect.fnUntraced(function*(sim: Simulation.Simulation
 
 describe("a protocol of the application", () => {
   it("continues after a defect with the state from `saveState`", () =>
-    run({ nodes: 1 }, (sim) =>
+    run({ nodes: 1, allowDefects: true }, (sim) =>
       Effect.gen(function*() {
         const counter = Protocol.make({
           name: "counter",
@@ -281,7 +281,7 @@ describe("a defect in a protocol", () => {
     it(`in ${place} stops no other protocol, and the log names the protocol`, () => {
       const layer = (node: unknown, index: number) =>
         Layer.mergeAll(Layer.effectDiscard(attach(protocol)), average(node, index), News.layer)
-      run({ nodes: 3, layer }, (sim, lines) =>
+      run({ nodes: 3, allowDefects: true, layer }, (sim, lines) =>
         Effect.gen(function*() {
           const first = yield* sim.on(
             "n1",
@@ -302,21 +302,24 @@ describe("a defect in a protocol", () => {
   }
 
   it("ends only this protocol when the retry policy has ended", () =>
-    run({ nodes: 2, gossip: { defectRetryPolicy: Schedule.recurs(1) } }, (sim) =>
-      Effect.gen(function*() {
-        const attached = yield* sim.on("n0", attach(notes(planted)))
-        const waiting = yield* sim.on("n0", Effect.forkScoped(Effect.flip(attached.run<void>(() => {}))))
-        yield* sim.advance("5 seconds")
-        assert.oneOf((yield* Fiber.join(waiting)).reason._tag, ["GaveUp", "Broken"])
-        assert.strictEqual((yield* sim.on("n0", Effect.flip(attached.run<void>(() => {})))).reason._tag, "GaveUp")
-        const { problems } = yield* sim.peek("n0", document)
-        assert.deepStrictEqual(summarize({ problems }), ["Defect n0"])
-        assert.include(problems[0], { about: "notes", severity: "Error" })
-        yield* assertNoSuspicion(sim)
-      })))
+    run(
+      { nodes: 2, allowDefects: true, gossip: { defectRetryPolicy: Schedule.recurs(1) } },
+      (sim) =>
+        Effect.gen(function*() {
+          const attached = yield* sim.on("n0", attach(notes(planted)))
+          const waiting = yield* sim.on("n0", Effect.forkScoped(Effect.flip(attached.run<void>(() => {}))))
+          yield* sim.advance("5 seconds")
+          assert.oneOf((yield* Fiber.join(waiting)).reason._tag, ["GaveUp", "Broken"])
+          assert.strictEqual((yield* sim.on("n0", Effect.flip(attached.run<void>(() => {})))).reason._tag, "GaveUp")
+          const { problems } = yield* sim.peek("n0", document)
+          assert.deepStrictEqual(summarize({ problems }), ["Defect n0"])
+          assert.include(problems[0], { about: "notes", severity: "Error" })
+          yield* assertNoSuspicion(sim)
+        })
+    ))
 
   it("fails the commands of a protocol that cannot start", () =>
-    run({ nodes: 1 }, (sim) =>
+    run({ nodes: 1, allowDefects: true }, (sim) =>
       Effect.gen(function*() {
         const attached = yield* sim.on("n0", attach(defects["make"]!))
         assert.throws(attached.machine, /the protocol notes has no state machine/)
@@ -325,7 +328,11 @@ describe("a defect in a protocol", () => {
 
   it("drops the unsent messages of the step", () =>
     run(
-      { nodes: 2, layer: Layer.effectDiscard(attach(notes((...args) => (send(...args), ask(...args), planted())))) },
+      {
+        nodes: 2,
+        allowDefects: true,
+        layer: Layer.effectDiscard(attach(notes((...args) => (send(...args), ask(...args), planted()))))
+      },
       (sim) =>
         Effect.gen(function*() {
           const sent: Array<string> = []
@@ -342,23 +349,26 @@ describe("a defect in a protocol", () => {
   const decode = (frame: Uint8Array) => inspect(frame).messages.map(({ _tag }) => _tag)
 
   it("does not hide the members that leave before the restart", () =>
-    run({ nodes: 2, gossip: { defectRetryPolicy: Schedule.spaced("5 seconds") } }, (sim) =>
-      Effect.gen(function*() {
-        const changes: Array<string> = []
-        const onMember = ({ id, status }: Protocol.MemberChange) => changes.push(`${id} ${status}`)
-        const attached = yield* sim.on("n0", attach(notes(send, () => ({ onMember }))))
-        yield* sim.advance("1 second")
-        yield* sim.on("n0", Effect.exit(attached.run(planted)))
-        yield* sim.stop("n1")
-        yield* sim.advance("10 seconds")
-        assert.deepStrictEqual(changes, ["n1 Alive", "n1 Left"])
-      })))
+    run(
+      { nodes: 2, allowDefects: true, gossip: { defectRetryPolicy: Schedule.spaced("5 seconds") } },
+      (sim) =>
+        Effect.gen(function*() {
+          const changes: Array<string> = []
+          const onMember = ({ id, status }: Protocol.MemberChange) => changes.push(`${id} ${status}`)
+          const attached = yield* sim.on("n0", attach(notes(send, () => ({ onMember }))))
+          yield* sim.advance("1 second")
+          yield* sim.on("n0", Effect.exit(attached.run(planted)))
+          yield* sim.stop("n1")
+          yield* sim.advance("10 seconds")
+          assert.deepStrictEqual(changes, ["n1 Alive", "n1 Left"])
+        })
+    ))
 
   it("for presence does not end the publication of changes", () => {
     class Online extends Presence.Service<Online>()("test/Online", { key: Schema.Int, value: Schema.Int }) {}
     const update = vi.spyOn(PresenceMachine.prototype, "update")
     onTestFinished(() => update.mockRestore())
-    run({ nodes: 2, layer: Online.layer }, (sim) =>
+    run({ nodes: 2, allowDefects: true, layer: Online.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("20 seconds")
         update.mockImplementationOnce(planted)
@@ -373,7 +383,7 @@ describe("a defect in a protocol", () => {
   it("for membership reports the members that it has lost as dead", () => {
     const failing = vi.spyOn(BaseMachine.prototype, "forget").mockImplementation(planted)
     onTestFinished(() => failing.mockRestore())
-    run({ nodes: 2 }, (sim) =>
+    run({ nodes: 2, allowDefects: true }, (sim) =>
       Effect.gen(function*() {
         const changes: Array<string> = []
         const onMember = ({ id, status }: Protocol.MemberChange) => changes.push(`${id} ${status}`)

@@ -246,7 +246,7 @@ describe("Presence", () => {
 
   it("presence entries survive a defect in the node, and new entries can still be written", () => {
     Simulation.runUnsafe(
-      { nodes: 3, seed: 1, layer: Documents.layer },
+      { nodes: 3, allowDefects: true, seed: 1, layer: Documents.layer },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })

@@ -109,7 +109,7 @@ describe("ReplicatedCrdt", () => {
 
   it("counts an update only once, even if the node has a defect before the update is stored", () => {
     const layer = durable
-    Simulation.runUnsafe({ nodes: 2, layer }, (sim) =>
+    Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const disk = yield* sim.disk("n0")

@@ -891,7 +891,7 @@ describe("ReplicatedMap", () => {
     for (const [kind, layer] of [["in memory", maps], ["with a store", durable]] as const) {
       it(`keeps its data, ${kind}`, () => {
         Simulation.runUnsafe(
-          { nodes: 3, layer },
+          { nodes: 3, allowDefects: true, layer },
           (sim) =>
             Effect.gen(function*() {
               yield* agree(sim)
@@ -916,7 +916,7 @@ describe("ReplicatedMap", () => {
 
       it(`keeps acknowledged writes after repeated defects, ${kind}`, () => {
         Simulation.runUnsafe(
-          { nodes: 3, layer },
+          { nodes: 3, allowDefects: true, layer },
           (sim) =>
             Effect.gen(function*() {
               yield* agree(sim)
@@ -953,7 +953,7 @@ describe("ReplicatedMap", () => {
 
     for (const [kind, layer] of [["in memory", maps], ["with a store", durable]] as const) {
       it(`continues after a second defect before the map is open again, ${kind}`, () => {
-        Simulation.runUnsafe({ nodes: 1, layer }, (sim) =>
+        Simulation.runUnsafe({ nodes: 1, allowDefects: true, layer }, (sim) =>
           Effect.gen(function*() {
             const version = yield* numbers(sim, "n0", (numbers) => numbers.set(1, 1))
             const defect = sim.on("n0", Effect.forkDetach(breakProtocol("replication")))
@@ -985,7 +985,7 @@ describe("ReplicatedMap", () => {
     }
 
     it("keeps its data in memory if the second defect happens later", () => {
-      Simulation.runUnsafe({ nodes: 1, layer: maps }, (sim) =>
+      Simulation.runUnsafe({ nodes: 1, allowDefects: true, layer: maps }, (sim) =>
         Effect.gen(function*() {
           yield* numbers(sim, "n0", (numbers) => numbers.set(0, 0))
           const defect = breakProtocol("replication")
@@ -1010,6 +1010,7 @@ describe("ReplicatedMap", () => {
     it("when the node stops for good, its streams and operations fail", () => {
       Simulation.runUnsafe({
         nodes: 1,
+        allowDefects: true,
         layer: maps,
         gossip: { defectRetryPolicy: Schedule.recurs(0) }
       }, (sim) =>

@@ -134,7 +134,7 @@ describe("the first sync", () => {
 
   it("runs again after defects have discarded the entries", () =>
     run(
-      { nodes: 2, layer, link },
+      { nodes: 2, allowDefects: true, layer, link },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(20, 50_000))
         yield* sim.advance("5 seconds")

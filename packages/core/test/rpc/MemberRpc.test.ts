@@ -83,11 +83,10 @@ type Sim = Simulation.Simulation<never>
 /** Runs a cluster of three nodes that serve `Calls`. */
 const cluster = <E>(
   test: (sim: Sim, log: Log) => Effect.Effect<void, E, Scope.Scope>,
-  protocol?: Simulation.Options["protocol"],
-  seed = 1
+  options?: Pick<Simulation.Options, "allowDefects" | "protocol" | "seed">
 ) => {
   const log = new Log()
-  Simulation.runUnsafe({ nodes: 3, seed, layer: server(log), protocol }, (sim) =>
+  Simulation.runUnsafe({ nodes: 3, seed: 1, layer: server(log), ...options }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "9 seconds" })
       yield* test(sim, log)
@@ -160,8 +159,7 @@ describe("calls to members", () => {
             assert.sameMembers(succeeded, ids)
             assert.sameMembers(log.started, ids)
           }),
-        undefined,
-        seed
+        { seed }
       )
   )
 
@@ -176,8 +174,7 @@ describe("calls to members", () => {
           assert.includeMembers(log.started, succeeded)
           assert.strictEqual(new Set(log.started).size, log.started.length)
         }),
-      undefined,
-      seed
+      { seed }
     ))
 
   it("the handler is interrupted when the caller is interrupted", () => {
@@ -262,7 +259,7 @@ describe("calls to members", () => {
           assert.strictEqual(sim.count(name, GossipMetrics.restarts), 1)
           assert.deepStrictEqual(yield* Fiber.join(call), Exit.succeed("n0"))
           assert.deepStrictEqual([log.started, log.interrupted], [[1], 0])
-        }), breaking(10_000, (id) => id === name))
+        }), { protocol: breaking(10_000, (id) => id === name), allowDefects: true })
     })
   }
 
@@ -291,8 +288,7 @@ describe("calls to members", () => {
         assert.deepStrictEqual(yield* Fiber.join(failed), Exit.fail("sold out" as const))
         assert.strictEqual(reasonOf(yield* Fiber.join(broken)), "RpcClientDefect")
         assert.deepStrictEqual(yield* Fiber.join(other), Exit.succeed("n0"))
-      })
-    )
+      }), { allowDefects: true })
   })
 
   it("a call can send a large payload over a slow link, but not more than 16 MiB", () => {
@@ -308,8 +304,7 @@ describe("calls to members", () => {
         assert.strictEqual(reasonOf(yield* Fiber.join(response)), "RpcClientDefect")
         const exit = yield* Fiber.join(call)
         assert.isTrue(Exit.isSuccess(exit) && exit.value === text)
-      })
-    )
+      }), { allowDefects: true })
   })
 
   it("a large answer delays the other calls of its client, but not those of a second client", () => {

@@ -57,7 +57,7 @@ type Call = (n1: ReturnType<Client["to"]>, client: Client) => Effect.Effect<unkn
 const run = (call: Call) => {
   const { layer: logger, lines } = recordServerLogs()
   const layer = MemberRpc.layerServer(Served).pipe(Layer.provide([Handlers, logger]))
-  return Simulation.runUnsafe({ nodes: 2, layer }, (sim) =>
+  return Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const client = yield* sim.on("n0", MemberRpc.client(Called))

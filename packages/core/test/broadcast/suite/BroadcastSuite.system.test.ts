@@ -169,7 +169,7 @@ const faults: ReadonlyArray<{
       })
     },
     test: "all nodes receive a published message once",
-    says: /caused a defect|restarts of n\d after a defect/
+    says: /has a defect on node n\d.*thrown, as the test wants/
   }
 ]
 

@@ -138,7 +138,7 @@ describe("Discovery", () => {
   const warningsOf = (discovery: Simulation.ProtocolLayer, expectReady: boolean) => {
     const lines: Array<string> = []
     const protocol = Layer.merge(discovery, Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
-    simulate({ protocol, nodes: 1, minimumLogLevel: "Warn" }, function*(sim) {
+    simulate({ protocol, nodes: 1, minimumLogLevel: "Warn", allowDefects: true }, function*(sim) {
       yield* sim.advance("20 seconds")
       assert.strictEqual(yield* sim.peek("n0", isReady), expectReady)
     })

@@ -271,7 +271,7 @@ const faults: ReadonlyArray<{
     },
     test: "no datagram exceeds the limit of the transport, even with long names and metadata",
     // the node treats oversized updates as a defect, so they never reach the transport
-    says: /restarts of n+\d+ after a defect/
+    says: /has a defect on node n+\d+/
   },
   {
     what: "throws and restarts",
@@ -288,7 +288,7 @@ const faults: ReadonlyArray<{
       })
     },
     test: "no node is declared dead without a failure",
-    says: /restarts of n1 after a defect/
+    says: /has a defect on node n1.*planted/
   }
 ]
 

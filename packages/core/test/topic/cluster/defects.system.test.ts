@@ -69,7 +69,7 @@ const stages: ReadonlyArray<readonly [Class, string]> = [
 
 /** Publishes a burst of five messages, which travel in two batches. The publisher then stops. */
 const run = () =>
-  Simulation.runUnsafe({ nodes: 2, layer: Feed.layer }, (sim) =>
+  Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: Feed.layer }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
       const subscribers = [yield* listen(sim, "n0"), yield* listen(sim, "n1")]
@@ -99,7 +99,7 @@ describe.each(stages.map(([owner, method]) => ({ owner, method, name: `${owner.n
 
 it("`publish` does not succeed while a lasting defect keeps a batch open, nor after the node has stopped", () => {
   const run = () =>
-    Simulation.runUnsafe({ nodes: 1, layer: Feed.layer }, (sim) =>
+    Simulation.runUnsafe({ nodes: 1, allowDefects: true, layer: Feed.layer }, (sim) =>
       Effect.gen(function*() {
         const feed = yield* sim.on("n0", Feed)
         const publish = Effect.match(feed.publish({ sentAt: 0, padding: "" }), {
@@ -117,7 +117,7 @@ it("`publish` does not succeed while a lasting defect keeps a batch open, nor af
 it("a defect while the full log evicts a batch does not publish the next batch twice", () => {
   const run = () =>
     Simulation.runUnsafe(
-      { nodes: 2, layer: Feed.layer, gossip: { broadcast: { maxRumors: 16 } } },
+      { nodes: 2, allowDefects: true, layer: Feed.layer, gossip: { broadcast: { maxRumors: 16 } } },
       (sim) =>
         Effect.gen(function*() {
           yield* agree(sim)
@@ -137,7 +137,7 @@ describe("on a topic without order", () => {
 
   /** Publishes one message, and returns what the subscriber of each node gets. */
   const run = () =>
-    Simulation.runUnsafe({ nodes: 2, layer: Unordered.layer }, (sim) =>
+    Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: Unordered.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
         const received = { n0: [] as Array<string>, n1: [] as Array<string> }
@@ -178,7 +178,7 @@ describe("on a topic without order", () => {
 
 /** Runs some steps with the nodes n0 and n1, and returns what the only subscriber, at n1, has got. */
 const heardByMember = <E>(steps: (sim: Sim) => ReadonlyArray<Effect.Effect<unknown, E>>) =>
-  Simulation.runUnsafe({ nodes: 2, layer: Feed.layer }, (sim) =>
+  Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: Feed.layer }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
       const heard = yield* listen(sim, "n1")
@@ -232,7 +232,7 @@ describe("a subscriber gets a gap", () => {
   ])("for a long split, although a defect interrupts %s", (_, makeDefect) => {
     const run = () =>
       Simulation.runUnsafe(
-        { nodes: 4, layer: Feed.layer, gossip: { broadcast: { retention: "10 seconds" } } },
+        { nodes: 4, allowDefects: true, layer: Feed.layer, gossip: { broadcast: { retention: "10 seconds" } } },
         (sim) =>
           Effect.gen(function*() {
             yield* agree(sim)
@@ -248,7 +248,7 @@ describe("a subscriber gets a gap", () => {
 describe("a member that is cut off while the publisher ends", () => {
   /** n0 publishes three messages and ends, so that only n1 keeps them. n2 returns within the retention. */
   const run = (end: "stop" | "crash" = "stop") =>
-    Simulation.runUnsafe({ nodes: 3, layer: Feed.layer }, (sim) =>
+    Simulation.runUnsafe({ nodes: 3, allowDefects: true, layer: Feed.layer }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const heard = yield* listen(sim, "n2")
@@ -317,7 +317,7 @@ describe("a member that is cut off while the publisher ends", () => {
 it("a node that stops passes on the messages of a killed publisher, although a defect has hidden that death", () => {
   const run = () =>
     Simulation.runUnsafe(
-      { nodes: 3, layer: Feed.layer, gossip: { seeds: ["n0", "n1", "n2"] } },
+      { nodes: 3, allowDefects: true, layer: Feed.layer, gossip: { seeds: ["n0", "n1", "n2"] } },
       (sim) =>
         Effect.gen(function*() {
           yield* agree(sim)
@@ -339,7 +339,7 @@ describe("a message that throws each time becomes a gap of the kind `Lost`, and 
   }
 
   const run = () =>
-    Simulation.runUnsafe({ nodes: 2, layer: News.layer }, (sim) =>
+    Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: News.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
         const heard = new Set<string>()

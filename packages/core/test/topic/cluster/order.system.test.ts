@@ -214,7 +214,7 @@ describe("a subscriber of a channel loses nothing", () => {
 
   it.simulation(
     "if its node restarts after a defect while a message is missing",
-    onlyRequests,
+    { ...onlyRequests, allowDefects: true },
     (sim) =>
       Effect.gen(function*() {
         yield* start(sim)
