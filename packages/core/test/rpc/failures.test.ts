@@ -11,6 +11,7 @@ const Shared = RpcGroup.make(
   Rpc.make("Throw"),
   Rpc.make("DieLater"),
   Rpc.make("NoEffect"),
+  Rpc.make("NoResult"),
   Rpc.make("Lines", { success: Schema.String, stream: true }),
   Rpc.make("Half", { success: Schema.Int }),
   Rpc.make("Huge", { success: Schema.Uint8Array }),
@@ -39,6 +40,7 @@ const Handlers = Served.toLayer({
   DieLater: () =>
     Effect.tap(Deferred.make<void>(), (result) => Effect.forkDetach(Effect.delay(Deferred.die(result, planted), 100))),
   NoEffect: (): Effect.Effect<void> => Promise.resolve() as never,
+  NoResult: (): Effect.Effect<void> => undefined as never,
   Lines: () => Stream.concat(Stream.make("first"), Stream.die(planted)),
   Half: () => Effect.succeed(0.5),
   Huge: () => Effect.succeed(new Uint8Array(17_000_000)),
@@ -57,7 +59,7 @@ type Call = (n1: ReturnType<Client["to"]>, client: Client) => Effect.Effect<unkn
 const run = (call: Call) => {
   const { layer: logger, lines } = recordServerLogs()
   const layer = MemberRpc.layerServer(Served).pipe(Layer.provide([Handlers, logger]))
-  return Simulation.runUnsafe({ nodes: 2, layer }, (sim) =>
+  return Simulation.runUnsafe({ nodes: 2, layer, allowDefects: true }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const client = yield* sim.on("n0", MemberRpc.client(Called))
@@ -81,6 +83,7 @@ describe("the log of a server", () => {
     ["a handler that throws", (n1) => n1.Throw(), /Throw has a defect.*planted/],
     ["a handler that returns a Deferred", (n1) => n1.DieLater(), /DieLater has a defect.*planted/],
     ["a handler that returns no Effect", (n1) => n1.NoEffect(), /NoEffect has a defect/],
+    ["a handler that returns nothing", (n1) => n1.NoResult(), /NoResult has a defect.*must return an Effect/],
     ["a result that violates its schema", (n1) => n1.Half(), /Half has a defect.*integer/s],
     ["a result that is too large", (n1) => n1.Huge(), /Huge has a defect.*16777216/]
   ])("logs the defect of %s", (_, call, expected) => {
@@ -112,6 +115,7 @@ describe("the message of a failed call", () => {
       (n1) => Effect.flatMap(n1.Lines(undefined, { asQueue: true }), (queue) => Effect.forever(Queue.take(queue))),
       /Lines at n1 has a defect: planted defect/
     ],
+    ["an async handler", (n1) => n1.NoEffect(), /NoEffect at n1 has a defect: .*has returned a promise/],
     ["an unknown call", (n1) => n1.Evict(), /n1 has refused the call Evict: .*does not know this call/],
     ["an unknown call with discard", (n1) => n1.Evict(undefined, { discard: true }), /n1 has refused the call Evict/],
     ["an invalid payload", (n1) => n1.Add({ amount: 0.5 }), /Add to n1 was not sent.*integer.*amount/s],

@@ -8,16 +8,19 @@
  */
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
+import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import { constVoid } from "effect/Function"
-import type * as Rpc from "effect/rpc/Rpc"
+import * as Predicate from "effect/Predicate"
+import * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as RpcServer from "effect/rpc/RpcServer"
+import * as Stream from "effect/Stream"
 import { ReportDefect } from "../../internal/defects.ts"
-import { makeLogLimit } from "../../internal/listeners.ts"
+import { expectEffect, makeLogLimit } from "../../internal/listeners.ts"
 import { makeTimeBudget } from "../../internal/timeBudget.ts"
 import { Kernel } from "../../node/kernel.ts"
 import { isStreamRpc } from "./rpcConnection.ts"
@@ -44,6 +47,26 @@ const describeInvalid = ({ message, reason }: RpcServer.InvalidRequest, endpoint
   return `the server could not decode the payload. Give this call compatible schemas on both nodes: ${message}`
 }
 
+/**
+ * Returns the handlers of the group, changed so that a result such as `undefined` or a promise is an ordinary defect.
+ * For `undefined`, Effect's server would fail all calls on the connection. For a promise, it would tell the caller that
+ * the handler was interrupted.
+ */
+const checkResults = <Rpcs extends Rpc.Any>(group: RpcGroup.RpcGroup<Rpcs>, services: Context.Context<never>) => {
+  const checked = new Map<string, Rpc.Handler<string>>()
+  for (const { key } of group.requests.values()) {
+    const entry = Context.getOrUndefined(services, Context.Service<Rpc.Handler<string>>(key))
+    if (entry === undefined) continue
+    const handler: typeof entry.handler = (...args) => {
+      const result: unknown = entry.handler(...args)
+      const isStreamOrWrapper = Stream.isStream(result) || (Predicate.isObject(result) && Rpc.isWrapper(result))
+      return (isStreamOrWrapper ? result : expectEffect(result as Effect.Effect<unknown>)) as Effect.Effect<never>
+    }
+    checked.set(key, { ...entry, handler })
+  }
+  return Context.makeUnsafe<never>(checked)
+}
+
 export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   group: RpcGroup.RpcGroup<Rpcs>,
   endpoint: string,
@@ -51,7 +74,8 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
 ) {
   const node = yield* Kernel
   const inBudget = budgetOf(node, yield* Clock.Clock)
-  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const services = yield* Effect.context<never>()
+  const fork = Effect.runForkWith(services)
   const reportDefect = yield* ReportDefect
   const isStream = (tag: string) => isStreamRpc(group.requests.get(tag))
   const running = new RunningCalls()
@@ -70,7 +94,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
 
   /**
    * Watches the fiber of a handler, and calls `onEnd` when the handler has ended. `Effect.onExit` would not do here:
-   * if a handler returns something other than an Effect, Effect ends the fiber without running its error handlers.
+   * if a callback of `Effect.flatMap` returns no Effect, Effect ends the fiber without running its error handlers.
    */
   const watch = (fiber: Fiber.Fiber<unknown, unknown>, tag: string, onEnd: () => void): void => {
     fiber.addObserver((exit) => {
@@ -104,7 +128,11 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
         return handler
       })
   })
-  yield* Effect.forkScoped(Effect.provideService(server, RpcServer.Protocol, protocol))
+  yield* server.pipe(
+    Effect.provideService(RpcServer.Protocol, protocol),
+    Effect.provideContext(checkResults(group, services)),
+    Effect.forkScoped
+  )
 
   const finishCalls = Effect.gen(function*() {
     protocol.refuseNewCalls()
