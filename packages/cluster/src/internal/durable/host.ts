@@ -56,8 +56,18 @@ export type Build<S, T, E> = (state: State<S, T, E>) => Handlers<T> | Effect.Eff
  */
 const defaultIdleTime = "1 second"
 
-const callHandler = <A extends object>(handlers: object, tag: string, request: Request): Rpc.WrapperOr<A> =>
-  (handlers as Record<string, (request: Request) => Rpc.WrapperOr<A>>)[tag]!(request)
+/** Turns an exception of the handler into an effect that dies, so that it is reported like any other defect. */
+const callHandler = <A extends object>(
+  handlers: object,
+  tag: string,
+  request: Request
+): Rpc.WrapperOr<A | Effect.Effect<never>> => {
+  try {
+    return (handlers as Record<string, (request: Request) => Rpc.WrapperOr<A>>)[tag]!(request)
+  } catch (defect) {
+    return Effect.die(defect)
+  }
+}
 
 /** The parts that all types with the same store share in one process. */
 class Shared extends Context.Service<Shared, {
@@ -105,8 +115,14 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   if (!shard.isHeld()) return yield* Activation.repeat
 
   const editors: States.Editors<S> = new Map()
-  const built = build(States.make(activation, editors))
-  const handlers: Handlers<T> = Effect.isEffect(built) ? yield* built : built
+  const buildHandlers = Effect.suspend(() => {
+    const built = build(States.make(activation, editors))
+    return Effect.isEffect(built) ? built : Effect.succeed(built)
+  })
+  const handlers: Handlers<T> = yield* Effect.tapCause(
+    buildHandlers,
+    (cause) => Effect.sync(() => host.monitor.reportDefect(`the build of the handlers of ${key}`, cause))
+  )
   const context = yield* Effect.context<Entity.CurrentAddress>()
   const timers: ReturnType<typeof Timers.make> | undefined = handlers.onTimer &&
     Timers.make(activation, editors, wakeups, Steps.timers(host.observer, key, handlers.onTimer), shard)
@@ -172,7 +188,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
 
     const serveStream = (tag: string) => (request: Request) =>
       Stream.unwrap(Effect.map(get, ({ activation, handlers }) => {
-        const result = Rpc.unwrap(callHandler<StreamResult>(handlers, tag, request))
+        const result: StreamResult = Rpc.unwrap(callHandler<StreamResult>(handlers, tag, request))
         const stream = Effect.isEffect(result) ? Stream.unwrap(Effect.map(result, Stream.fromQueue)) : result
         return Calls.runStream(activation, stream)
       }))
@@ -181,7 +197,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
       if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(entity.type, address.entityId), tag)
       const arrivedAt = monotonicNow(clock)
       return Effect.flatMap(get, ({ activation, call, handlers }) => {
-        const result = callHandler<Calls.Result>(handlers, tag, request)
+        const result: Rpc.WrapperOr<Calls.Result> = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
         const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
         // End the handler when the claim is lost. The loss closes the scope in which the handlers were built. A handler

@@ -118,15 +118,28 @@ export const refuseFatal = (entity: string, tag: string): Result =>
     fail(new Errors.CallExpired({ entity, kind: "Fatal" }))
   )
 
+/** Logs the defect of a handler, if `cause` has one, and makes a test fail. */
+const reportDefect = <S, T, E>({ host, key: entity }: DurableActivation<S, T, E>, cause: Cause.Cause<unknown>) =>
+  Effect.suspend(() => {
+    if (!Cause.hasDies(cause)) return Effect.void
+    host.monitor.reportDefect(`a handler of ${entity}`, cause)
+    return Effect.logError(`a call to ${entity} has failed with a defect`, cause)
+  })
+
 /** Runs a handler that uses `Rpc.fork`. Such a handler takes no mutex, and so cannot change the state. */
 export const runForked = <S, T, E>(activation: DurableActivation<S, T, E>, handler: Result): Result =>
-  Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(awaitCommitted(activation), exit))
+  handler.pipe(
+    Effect.tapCause((cause) => reportDefect(activation, cause)),
+    Effect.exit,
+    Effect.flatMap((exit) => Effect.andThen(awaitCommitted(activation), exit))
+  )
 
 export const runStream = <S, T, E>(
   activation: DurableActivation<S, T, E>,
   stream: Stream.Stream<unknown, PersistenceError>
 ) => {
   const gated = stream.pipe(
+    Stream.tapCause((cause) => reportDefect(activation, cause)),
     Stream.provideService(CurrentOrigin, noOrigin),
     Stream.catch((error) => Stream.fromEffect(Effect.andThen(awaitCommitted(activation), Effect.fail(error)))),
     Stream.mapArrayEffect((elements) => Effect.as(awaitCommitted(activation), elements)),
@@ -205,10 +218,7 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
       const ended = yield* Effect.exit(attempt(call.handler, isRepeat))
       const exit: Ending = Exit.map(ended, ({ value }) => value)
       const change = Exit.isSuccess(ended) ? ended.value.change : undefined
-      if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) {
-        activation.host.monitor.reportDefect(`a handler of ${entity}`, exit.cause)
-        yield* Effect.logError(`a call to ${entity} has failed with a defect`, exit.cause)
-      }
+      if (Exit.isFailure(exit)) yield* reportDefect(activation, exit.cause)
       if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit
       // A call that has changed nothing needs a record only if it is a repeat or has an idempotency key. In these two
       // cases, another attempt of the same call can arrive later. Without a record, that attempt would run the handler
