@@ -84,8 +84,8 @@ export const isSame = (first: string, second: string, tag: string): boolean => {
   if (whole === otherWhole) return true
   if (schemas === otherSchemas) return false
   if (required === otherRequired) return true
-  // A call without a payload has the JSON `null`. With its first optional field, its required part becomes `{}`. Stored
-  // receipts contain both fingerprints, so `make` cannot replace one of them with the other.
+  // A call without a payload has the JSON `null`. With its first optional field, its required part becomes `{}`. Treat
+  // the two as equal here and not in `make`, because receipts that are already stored can have either fingerprint.
   const empty = [fingerprint([tag, null]), fingerprint([tag, {}])]
   return empty.includes(required!) && empty.includes(otherRequired!)
 }

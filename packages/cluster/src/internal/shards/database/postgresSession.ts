@@ -127,7 +127,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
 
   const acquire: typeof table.acquire = (address, shards) =>
     inSession(Effect.fnUntraced(function*(session) {
-      // Set the idle timeout first. A new session has `shardLockExpiration` as its timeout, which can be too short.
+      // Set the idle timeout before taking a shard. Effect gives a new session `shardLockExpiration` as its timeout, and
+      // PostgreSQL could then free the locks before the entities have stopped.
       yield* claim(session)
       const locked = yield* session.storage.acquire(address, shards)
       if (locked.length === 0) return []
