@@ -3,7 +3,7 @@
  * and wait until a condition holds.
  */
 import type { BroadcastError } from "@effect-gossip/core/broadcast/Broadcast"
-import { type GossipError, Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
+import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { MembershipError } from "@effect-gossip/core/membership/Membership"
 import type { ReplicationError } from "@effect-gossip/core/replication/Replication"
 import type { Link, SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
@@ -74,17 +74,11 @@ export const runCase = <R, E, E2>(
   options: Simulation.RunOptions<R, E2>,
   program: Simulation.Program<void, E, R>
 ): void => {
-  const exit = Simulation.run(options, (sim) => Effect.andThen(program(sim), Effect.sync(() => assertNoRestarts(sim))))
+  const exit = Simulation.run(options, program)
   if (Exit.isSuccess(exit)) return
   const error = Cause.squash(exit.cause)
   const message = error instanceof Error ? error.message : String(error)
   throw new Error(`${message} (seed ${JSON.stringify(options.seed)}, ${condition})`, { cause: error })
-}
-
-const assertNoRestarts = <R>(sim: Simulation.Simulation<R>): void => {
-  for (const name of sim.running()) {
-    assert.strictEqual(sim.count(name, GossipMetrics.restarts), 0, `restarts of ${name} after a defect`)
-  }
 }
 
 // -----------------------------------------------------------------------------

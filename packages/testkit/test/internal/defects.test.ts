@@ -118,6 +118,15 @@ describe("a defect in a simulated node", () => {
     assert.strictEqual(defectOf(endWith("stop")).cause, bug)
   })
 
+  it("includes that of a job's finalizer during a stop", () => {
+    const job = Lease.withLease("leader", Effect.ensuring(Effect.never, Effect.die(bug)))
+    const exit = Simulation.run(
+      { nodes: 1, layer: App },
+      (sim) => Effect.andThen(program(Effect.forkScoped(job))(sim), sim.stop("n0"))
+    )
+    assert.strictEqual(defectOf(exit).cause, bug)
+  })
+
   it("breaks a search", () => {
     const work = sources["the protocol broken"]!
     const result = Simulation.explore({

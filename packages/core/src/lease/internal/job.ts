@@ -19,8 +19,8 @@ export type Job<Input, A, E, R> =
  * An interruption stops an effect, but it cannot stop a promise. So this function waits for a promise even if its
  * fiber is interrupted, and `onEnd` gets the real outcome of that promise. The caller must abort the job's signal.
  *
- * `reportDefect` gets the job's defect, or the rejection of its promise. It gets nothing once the signal has aborted,
- * because throwing is the usual way in which a job stops.
+ * `reportDefect` gets the job's defect, or the rejection of its promise. Once the signal has aborted, it gets neither a
+ * rejection nor an `AbortError`, because throwing is the usual way in which a job stops.
  */
 export const runJob = <Input extends { readonly signal: { readonly aborted: boolean } }, A, E, R, B, E2>(
   job: Job<Input, A, E, R>,
@@ -29,30 +29,39 @@ export const runJob = <Input extends { readonly signal: { readonly aborted: bool
   onEnd: (exit: Exit.Exit<A, E | Cause.UnknownError>) => Effect.Effect<B, E2>
 ): Effect.Effect<B, E2, R> =>
   Effect.uninterruptibleMask((restore) => {
-    const report = (cause: Cause.Cause<unknown>) => {
-      if (!input.signal.aborted) reportDefect(cause)
-    }
-    const toFailure = (reason: unknown) => {
-      if (!isGossipError(reason)) report(Cause.die(reason))
-      return new Cause.UnknownError(reason, `the job has failed: ${describe(reason)}`)
-    }
+    let isPromise = false
     const run = Effect.suspend((): Effect.Effect<A, E | Cause.UnknownError, R> => {
       const work = Effect.isEffect(job) ? job : job(input)
-      if (Effect.isEffect(work)) return Effect.tap(restore(work), awaitIfPromise)
+      if (Effect.isEffect(work)) {
+        return Effect.tap(restore(work), (value) => {
+          // The effect has succeeded, so any later failure comes from its promise.
+          isPromise = true
+          return awaitIfPromise(value)
+        })
+      }
+      isPromise = true
       // oxlint-disable-next-line determinism/same-every-run -- the promise belongs to the application
       return Effect.tryPromise({ try: () => Promise.resolve(work), catch: toFailure })
     })
+    const report = (cause: Cause.Cause<unknown>): void => {
+      const error = Cause.squash(cause)
+      const isStopping = input.signal.aborted && (isPromise || hasName(error, "AbortError"))
+      if (isStopping) return
+      if (!isPromise) return reportDefect(cause)
+      // A promise has no typed errors, so a `GossipError` takes their place.
+      const rejection = Cause.isUnknownError(error) ? error.cause : error
+      if (!hasName(rejection, "GossipError") && !Cause.hasInterruptsOnly(cause)) reportDefect(Cause.die(rejection))
+    }
     return Effect.flatMap(Effect.exit(run), (exit) => {
       if (Exit.isFailure(exit)) report(exit.cause)
       return onEnd(exit)
     })
   })
 
-/**
- * A promise has no typed errors, so a `GossipError` takes their place. This function compares the name, because the
- * package with promises has its own class.
- */
-const isGossipError = (error: unknown): boolean => Predicate.hasProperty(error, "name") && error.name === "GossipError"
+const toFailure = (reason: unknown) => new Cause.UnknownError(reason, `the job has failed: ${describe(reason)}`)
+
+/** Compares the name and not the class, because the package with promises has its own `GossipError`. */
+const hasName = (error: unknown, name: string): boolean => Predicate.hasProperty(error, "name") && error.name === name
 
 /**
  * If the result of an effect is a promise, as with `Effect.sync(async () => ...)`, waits for that promise. A rejection
