@@ -99,9 +99,7 @@ export const make = Effect.fnUntraced(function*(
         const result = body === undefined || body === notServedBody ? "refused" : "answered"
         counters.cell(GossipMetrics.exchanges, { direction: "in", result }).count++
         return body
-      }).pipe(
-        Effect.withSpan("gossip.serve", { attributes: { node, from: remote.address } }, { captureStackTrace: false })
-      )
+      })
   })
 
   return {
@@ -112,21 +110,13 @@ export const make = Effect.fnUntraced(function*(
     streamTo: (target: Target, opening: Opening) => protocols.streamTo(target, opening),
 
     /** Sends a request, and runs its callback in a later step. */
-    request: ({ body, kind, onOutcome, target }: Request): Effect.Effect<void> =>
+    request: ({ body, onOutcome, target }: Request): Effect.Effect<void> =>
       Effect.callback<Outcome>((resume) =>
         // Fail an oversized request here. The peer would otherwise reset the connection, which all protocols share.
         body.length > options.maxRequestSize
           ? resume(Effect.succeed({ problem: "the request is too large" }))
           : protocols.request(target, body, (outcome) => resume(Effect.succeed(outcome)))
-      )
-        .pipe(
-          Effect.withSpan(
-            "gossip.exchange",
-            { attributes: { node, to: target.address, kind } },
-            { captureStackTrace: false }
-          ),
-          Effect.map((outcome) => inStep(() => onOutcome(outcome)))
-        ),
+      ).pipe(Effect.map((outcome) => inStep(() => onOutcome(outcome)))),
 
     /** Looks up a name, and runs its callback in a later step. */
     resolve: ({ name, onResolved }: Lookup): Effect.Effect<void> =>
