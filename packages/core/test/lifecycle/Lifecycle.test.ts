@@ -1,7 +1,8 @@
-import { Lifecycle, Membership } from "@effect-gossip/core"
+import { Lifecycle, Membership, Readiness } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
+import { isReady, run } from "../membership/cluster/deploys.ts"
 
 /** A handoff whose data only the given member can take. `given` gets the name of each receiver. */
 const layerHandoff = (taker: string, given: Array<string>) =>
@@ -78,6 +79,26 @@ describe("Lifecycle", () => {
         assert.deepStrictEqual(given, ["n1", "n1"])
       }))
   })
+
+  it("waits for a seed that times out, and then does not say that a node with members is alone", () =>
+    run(
+      { nodes: 3, start: false, gossip: { seeds: ["n0", "n1", "n2"] } },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.partition(["n2"])
+        for (const name of ["n0", "n1", "n2"]) yield* sim.start(name)
+        yield* sim.advance("25 seconds")
+        const missing = yield* sim.on("n0", Readiness.Readiness.use(({ check }) => check))
+        assert.deepInclude(missing, { name: "joined", reason: "no ready seed has answered yet" })
+        yield* sim.advance("10 seconds")
+        assert.isTrue(yield* sim.on("n0", isReady))
+        const endings = lines.flatMap((line) => /this node continues [^.]+/.exec(line) ?? [])
+        assert.sameMembers(endings, [
+          "this node continues with 1 other member",
+          "this node continues with 1 other member",
+          "this node continues alone"
+        ])
+      })
+    ))
 
   it("names the member that has accepted a node, and the cause that keeps another node out", () => {
     const gossip = (_: unknown, index: number) => ({ cluster: index === 2 ? "other" : "shop" })

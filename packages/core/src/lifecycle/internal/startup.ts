@@ -69,12 +69,18 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     joined.openUnsafe()
   }
 
+  /** Warns that the node goes on, although no ready node has answered. */
+  const warnOfTimeout = () => {
+    const { size, version } = node.members
+    if (size > 0) return node.warn("no ready seed", describeNewCluster(options.joinTimeout, size))
+    const isActive = () => node.members.version === version
+    node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", isActive, remedy })
+  }
+
   const join = Effect.gen(function*() {
     const verdict = yield* checkJoin(options, readyNodes, { onWait: condition.setUnsafe, onRefusal: setRefusal })
     source = verdict.source
-    const { size, version } = node.members
-    const isActive = () => size === 0 && node.members.version === version
-    if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", isActive, remedy })
+    if (verdict.hasGivenUp) warnOfTimeout()
     goOn()
   })
   if (options.seeds.every((seed) => seed === node.address)) goOn()
@@ -119,6 +125,11 @@ const remedy = "Check the option `seeds`"
 const describeAlone = (timeout: number): string =>
   `no ready seed has answered within ${timeout / 1000} s, so this node continues alone. `
   + `It may lack data of the cluster. ${remedy}`
+
+const describeNewCluster = (timeout: number, members: number): string =>
+  `no ready seed has answered within ${timeout / 1000} s, so this node continues with `
+  + `${members} other ${members === 1 ? "member" : "members"}. This is harmless if the whole cluster is starting. `
+  + "Otherwise this node may lack data of the cluster, so check that the seeds are reachable and not overloaded"
 
 const describeLate = (name: string): string =>
   `${name} has opened after /ready answered 200, so a deploy does not wait for its data. `
