@@ -21,6 +21,7 @@ import { type ForgetResult, Forgetting } from "./table/forgetting.ts"
 import { isLive, type Member } from "./table/member.ts"
 import type { Entry } from "./table/memberTable.ts"
 import { sizeOf, updatesOf } from "./table/memberUpdate.ts"
+import type { NameConflict } from "./table/nameConflicts.ts"
 import { UpdateRules } from "./table/updateRules.ts"
 
 /** Options that a node gives to its membership protocol. */
@@ -44,6 +45,8 @@ export interface MembershipMachine extends DirectoryMachine<Message> {
   /** Returns all members, this node included. Each name occurs only once. */
   readonly members: () => Array<Member>
   readonly member: (id: string) => Member | undefined
+  /** Returns the names that several running processes have. */
+  readonly nameConflicts: () => ReadonlyArray<NameConflict>
   /** Whether the node has left, and has not joined again. */
   readonly hasLeft: boolean
   /** Whether the node takes part in the cluster: the node has met another node, or it has no seeds. */
@@ -248,6 +251,10 @@ export abstract class BaseMachine implements MembershipMachine, MemberDirectory,
   member(id: string): Member | undefined {
     const { self, table } = this.state
     return id === self.state.id ? self.member : table.ownerOf(id)?.member
+  }
+
+  nameConflicts(): ReadonlyArray<NameConflict> {
+    return this.rules.names.current()
   }
 
   get hasLeft(): boolean {

@@ -12,6 +12,7 @@ import { maxMetadataSize } from "../../internal/fields.ts"
 import { wireVersion } from "../../internal/formatVersion.ts"
 import { Listeners } from "../../internal/listeners.ts"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
+import { describeNameConflict, nameConflictType } from "../../internal/nameConflict.ts"
 import { secretBytes } from "../../internal/secretBytes.ts"
 import { Subscriptions } from "../../internal/subscription.ts"
 import { Kernel } from "../../node/kernel.ts"
@@ -118,6 +119,10 @@ const make = Effect.fnUntraced(function*(options: Options) {
   yield* node.status.add(Effect.sync(() => ({ settings, ...membersStatus.describe(machine().members()) })))
   yield* node.status.addProblems(typeOf("MemberDied"), () => membersStatus.deaths())
   yield* node.status.addProblems(typeOf("LongSuspicion"), () => membersStatus.longSuspicions(machine().members()))
+  yield* node.status.addProblems(
+    nameConflictType,
+    () => machine().nameConflicts().map(({ addresses, id }) => describeNameConflict(id, addresses))
+  )
   yield* changes.endWith(failure)
 
   const allChanges = changes.stream(

@@ -6,11 +6,12 @@
  *
  * - Only B answers. The process was killed, and has restarted at B before any node noticed. The name passes to B.
  * - Both answer, so two running processes have the same name. A keeps the name because it has had it for longer, and
- *   users get a `Conflict` event.
+ *   users get a `Conflict` event. This node has the problem `NameConflict` until one of the two stops answering.
  *
  * This node probes A even if the member there is already listed as "gone" (dead or left). Until that probe fails, the
  * gone member "reserves" the name. Otherwise an attacker could take over a name by forging a death or a leave.
  */
+import type { Address } from "../../../Address.ts"
 import type { Handlers, MembershipState } from "../membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 
@@ -32,13 +33,26 @@ const announceInterval = 10_000
 /** Maximum number of members to which this node directly announces its new address. */
 const maxRecipients = 256
 
+/**
+ * A process that has both the name and the address of this node cannot be probed. So it counts as running for this many
+ * milliseconds after this node has noticed it.
+ */
+const duplicateLifetime = 60_000
+
 /** The progress of the probes for one of several live members with the same name. */
 interface Claimant {
   /** Number of remaining probes. */
   probes: number
   hasAnswered: boolean
-  /** Whether a `Conflict` event about this member was already published. */
+  /** Whether a `Conflict` event about this member was published, and that conflict has not ended. */
   isReported: boolean
+}
+
+/** Several running processes that have the same name. */
+export interface NameConflict {
+  readonly id: string
+  /** The address of each process. */
+  readonly addresses: ReadonlyArray<Address>
 }
 
 export class NameConflicts {
@@ -50,6 +64,8 @@ export class NameConflicts {
   /** Members that are gone, and that this node probes because a live member claims their name. */
   readonly #reservations = new Set<Entry>()
   #announcedAt = -Infinity
+  /** The last time at which this node has noticed another process with its own name and address. */
+  #duplicateSeenAt = -Infinity
 
   /**
    * @param suspectLocally called for a live member that does not answer
@@ -138,26 +154,65 @@ export class NameConflicts {
     const claimant = this.#claimants.get(entry)
     if (claimant === undefined || claimant.hasAnswered) return
     claimant.hasAnswered = true
-    if (claimant.isReported) return
     const { self, table } = this.#state
-    const other = table.liveNamed(entry.state.id).find((each) =>
-      each !== entry && (each === self || this.#claimants.get(each)?.hasAnswered === true)
-    )
-    if (other === undefined) return
-    claimant.isReported = true
-    const known = this.#claimants.get(other)
-    if (known !== undefined) known.isReported = true
-    const [first, second] = entry.aliveSince < other.aliveSince ? [entry, other] : [other, entry]
-    this.report(first, second)
+    for (const other of table.liveNamed(entry.state.id)) {
+      const rival = this.#claimants.get(other)
+      const isRunning = other === self || rival?.hasAnswered === true
+      if (other === entry || !isRunning) continue
+      if (claimant.isReported && this.#isInConflict(other)) continue
+      claimant.isReported = true
+      if (rival !== undefined) rival.isReported = true
+      const [first, second] = entry.aliveSince < other.aliveSince ? [entry, other] : [other, entry]
+      this.#report(first, second)
+    }
   }
 
   /** Called when a member is dead, has left, or was removed from the table. */
   end(entry: Entry): void {
     this.#claimants.delete(entry)
+    const remaining = this.#inConflict(entry.state.id)
+    if (remaining.length !== 1) return
+    // The conflict has ended. If the remaining member gets another rival, that is a new conflict.
+    const claimant = this.#claimants.get(remaining[0]!)
+    if (claimant !== undefined) claimant.isReported = false
+  }
+
+  /** Returns whether a member is part of a reported conflict. This node is part of each conflict over its own name. */
+  #isInConflict(entry: Entry): boolean {
+    return entry === this.#state.self || this.#claimants.get(entry)?.isReported === true
+  }
+
+  #inConflict(id: string): ReadonlyArray<Entry> {
+    return this.#state.table.liveNamed(id).filter((entry) => this.#isInConflict(entry))
+  }
+
+  /**
+   * Returns the reported conflicts whose processes still run. A member that has stopped answering this node does not
+   * count, because with ClusterBus it stays in the table until a majority declares it dead.
+   */
+  current(): Array<NameConflict> {
+    const { context, now, phase } = this.#state
+    // A node that has left no longer learns when a process ends.
+    if (phase !== "running") return []
+    const ids = new Set([context.id, ...Array.from(this.#claimants.keys(), ({ state }) => state.id)])
+    const hasDuplicate = now - this.#duplicateSeenAt < duplicateLifetime
+    return [...ids].flatMap((id) => {
+      const running = this.#inConflict(id).filter((entry) => !entry.isLocallySuspected)
+      const addresses = running.map(({ state }) => state.address)
+      if (id === context.id && hasDuplicate) addresses.push(context.address)
+      return addresses.length < 2 ? [] : [{ id, addresses: addresses.sort() }]
+    })
+  }
+
+  /** Reports that another running process has both the name and the address of this node. */
+  reportDuplicate(): void {
+    const { now, self } = this.#state
+    this.#duplicateSeenAt = now
+    this.#report(self, self)
   }
 
   /** Reports that two processes have the same name. `first` has had the name longer. */
-  report(first: Entry, second: Entry): void {
+  #report(first: Entry, second: Entry): void {
     const { id } = first.state
     const addresses = [first.state.address, second.state.address] as const
     this.#state.emit({ _tag: "Conflict", id, addresses })

@@ -83,10 +83,10 @@ export class Refutation {
    * - Another running process. Without the limit, the two processes would refute each other forever.
    */
   #mayRefuteAlive(): boolean {
-    const { now, self } = this.state
+    const { now } = this.state
     if (now - this.#recent.since > window) this.#recent = { since: now, count: 1 }
     else if (++this.#recent.count > maxRefutations) {
-      if (this.#recent.count === maxRefutations + 1) this.#names.report(self, self)
+      if (this.#recent.count === maxRefutations + 1) this.#names.reportDuplicate()
       return false
     }
     return true

@@ -1,5 +1,6 @@
 /** Finds the nodes whose settings do not fit those of the majority. */
 import { type Address, isLoopback } from "../../../Address.ts"
+import { describeNameConflict } from "../../../internal/nameConflict.ts"
 import type * as Status from "../../../node/Status.ts"
 import {
   type Documents,
@@ -149,8 +150,7 @@ const checkNames = (documents: Documents): Array<Status.Problem> =>
   groupBy(documents.filter(isSettled), ({ name }) => name).flatMap(([first, ...others]) => {
     const second = others.find(({ address }) => address !== first!.address)
     if (second === undefined) return []
-    const message = `Two running nodes are named ${second.name}, at ${first!.address} and ${second.address}.`
-    return [error("NameConflict", [second.name], message, "Give each node its own `name` (GOSSIP_NAME).")]
+    return [describeNameConflict(second.name, [first!.address, second.address])]
   })
 
 export const compareSettings = (documents: Documents): Array<Status.Problem> => {

@@ -38,6 +38,31 @@ describe("live nodes with the same name", () => {
     assert.deepStrictEqual(named.map((member) => member.address), [addressOf(1)])
   })
 
+  it("a conflict lasts until one of the nodes leaves, and a new rival causes a new conflict", () => {
+    const node = new SwimNode({ peers: 3 })
+    node.receive(second)
+    answer(node)
+    assert.deepStrictEqual(node.machine.nameConflicts(), [{ id: "n1", addresses: [addressOf(1), addressOf(200)] }])
+    node.receive({ ...peer(1, second.incarnation).left, address: second.address })
+    assert.isEmpty(node.machine.nameConflicts())
+    node.clear()
+    node.receive({ ...second, address: addressOf(201) })
+    // the new node answers before the old one
+    answer(node, addressOf(1))
+    assert.isEmpty(node.machine.nameConflicts())
+    answer(node)
+    assert.deepStrictEqual(node.eventTags, ["Conflict n1"])
+    assert.deepStrictEqual(node.machine.nameConflicts(), [{ id: "n1", addresses: [addressOf(1), addressOf(201)] }])
+  })
+
+  it("a process with the name and the address of this node is a conflict for a minute after its updates", () => {
+    const node = new SwimNode({ peers: 3 })
+    for (let round = 1; round <= 4; round++) node.receive(peer(0, node.machine.self.incarnation + 1).alive)
+    assert.deepStrictEqual(node.machine.nameConflicts(), [{ id: "n0", addresses: [addressOf(0), addressOf(0)] }])
+    node.advance(60_000)
+    assert.isEmpty(node.machine.nameConflicts())
+  })
+
   it("when the first node dies, the member list shows the second one", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(second)
