@@ -65,13 +65,15 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { ActionObserver } from "../internal/actions.ts"
 import { isLive, Membership } from "../membership/Membership.ts"
-import { LocalNode } from "../node/LocalNode.ts"
+import { Kernel } from "../node/kernel.ts"
+import type { LocalNode } from "../node/LocalNode.ts"
 import type { EndpointTaken, MemberRpcError } from "./errors.ts"
-import { type Attempt, CurrentAttempt, toTypedError } from "./internal/callErrors.ts"
+import { type Attempt, CurrentAttempt, outcomeOf, toTypedError } from "./internal/callErrors.ts"
 import * as GroupServer from "./internal/groupServer.ts"
 import * as Calls from "./internal/rpcClient.ts"
 import { isStreamRpc } from "./internal/rpcConnection.ts"
 import * as ServerProtocol from "./internal/rpcServer.ts"
+import * as RpcMetrics from "./metrics.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -263,7 +265,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   options?: Options
 ): Effect.fn.Return<Client<Rpcs>, never, LocalNode | Membership | Rpc.MiddlewareClient<Rpcs> | Scope.Scope> {
   const membership = yield* Membership
-  const node = yield* LocalNode
+  const node = yield* Kernel
   const observer = yield* ActionObserver
   const endpoint = options?.endpoint
   const clients = yield* RcMap.make({
@@ -276,6 +278,9 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
         )),
     idleTimeToLive
   }).pipe(Effect.provide(serialization))
+
+  const countCall = (exit: Exit.Exit<unknown, unknown>) =>
+    Effect.sync(() => node.count(RpcMetrics.calls, { outcome: outcomeOf(exit) }))
 
   const to = (member: string) => {
     const result: Record<string, unknown> = {}
@@ -294,7 +299,8 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
             const attempt: Attempt = { tag, member, isSent: false }
             return Stream.unwrap(Effect.map(connected, send<Stream.Stream<unknown, RpcClientError>>)).pipe(
               Stream.provideService(CurrentAttempt, attempt),
-              Stream.catchCause((cause) => Stream.failCause(toTypedError(attempt, cause)))
+              Stream.catchCause((cause) => Stream.failCause(toTypedError(attempt, cause))),
+              Stream.onExit(countCall)
             )
           })
           // Fill the queue from the stream, so that both have the same errors.
@@ -306,7 +312,8 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
           return Effect.flatMap(connected, send<Effect.Effect<unknown, RpcClientError>>).pipe(
             Effect.scoped,
             Effect.provideService(CurrentAttempt, attempt),
-            Effect.catchCause((cause) => Effect.failCause(toTypedError(attempt, cause)))
+            Effect.catchCause((cause) => Effect.failCause(toTypedError(attempt, cause))),
+            Effect.onExit(countCall)
           )
         })
         return observer?.perform(
@@ -342,3 +349,11 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
 })
 
 export { EndpointTaken, MemberRpcError, type MemberRpcErrorReason, NotCalled } from "./errors.ts"
+
+/**
+ * The metrics of calls between members.
+ *
+ * @category metrics
+ * @since 0.1.0
+ */
+export * as Metrics from "./metrics.ts"

@@ -53,7 +53,7 @@ type Client = MemberRpc.Client<RpcGroup.Rpcs<typeof Called>>
 type CallError = RpcClientError | Cause.Done | Cause.TimeoutError
 type Call = (n1: ReturnType<Client["to"]>, client: Client) => Effect.Effect<unknown, CallError, Scope.Scope>
 
-/** Makes a call from n0. Returns its error, if any, and the log lines of the servers. */
+/** Makes a call from n0. Returns its error, if any, the log lines of the servers, and the counted outcomes. */
 const run = (call: Call) => {
   const { layer: logger, lines } = recordServerLogs()
   const layer = MemberRpc.layerServer(Served).pipe(Layer.provide([Handlers, logger]))
@@ -69,7 +69,12 @@ const run = (call: Call) => {
         })
       )
       yield* sim.advance("1 second")
-      return { error, lines }
+      const outcomes = sim.metrics().flatMap((metric) =>
+        metric.id === MemberRpc.Metrics.calls.id && metric.type === "Counter"
+          ? [`${metric.attributes?.["node"]} ${metric.attributes?.["outcome"]} ${metric.state.count}`]
+          : []
+      )
+      return { error, lines, outcomes }
     }))
 }
 
@@ -121,4 +126,34 @@ describe("the message of a failed call", () => {
   ])("explains %s", (_, call, expected) => {
     assert.match(run(call).error!.message, expected)
   })
+})
+
+describe("the metric of calls", () => {
+  it.each<[string, string, Call]>([
+    ["an answer", "Succeeded", (n1) => n1.Add({ amount: 1 })],
+    ["a call with discard", "Succeeded", (n1) => n1.Hang(undefined, { discard: true })],
+    ["a stream that its caller ends early", "Succeeded", (n1) => Stream.runHead(n1.Lines())],
+    ["a declared error", "Failed", (n1) => n1.Fail()],
+    ["a call to an unknown member", "NotCalled", (_, client) => client.to("n9").Hang()],
+    ["a defect of the handler", "Defect", (n1) => n1.Die()],
+    ["a defect of a stream", "Defect", (n1) => Stream.runDrain(n1.Lines())],
+    ["a timeout", "Interrupted", (n1) => Effect.timeout(n1.Hang(), 500)]
+  ])("counts %s as %s", (_, outcome, call) => {
+    assert.deepStrictEqual(run(call).outcomes, [`n0 ${outcome} 1`])
+  })
+
+  it("counts a call to a member that crashes as Lost", () =>
+    Simulation.runUnsafe(
+      { nodes: 2, layer: Layer.provide(MemberRpc.layerServer(Served), Handlers) },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+          const client = yield* sim.on("n0", MemberRpc.client(Called))
+          yield* sim.on("n0", Effect.forkScoped(Effect.ignore(client.to("n1").Hang())))
+          yield* sim.advance("1 second")
+          yield* sim.crash("n1")
+          yield* sim.advance("20 seconds")
+          assert.strictEqual(sim.count("n0", MemberRpc.Metrics.calls, { outcome: "Lost" }), 1)
+        })
+    ))
 })

@@ -1,6 +1,7 @@
 /** The errors of a failed call. Each message names the call, the member and the cause. */
 import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
+import * as Exit from "effect/Exit"
 import * as Formatter from "effect/Formatter"
 import * as Predicate from "effect/Predicate"
 import { RpcClientDefect, RpcClientError } from "effect/rpc/RpcClientError"
@@ -82,4 +83,14 @@ export const toTypedError = <E>(attempt: Attempt, cause: Cause.Cause<E>): Cause.
   // This `SchemaError` comes from this node. One with which the handler has died arrives as a plain `Error`.
   if (Schema.isSchemaError(error)) return Cause.fail(unreadableAnswer(attempt, error))
   return Cause.fail(defect(`the handler of ${attempt.tag} at ${attempt.member} has a defect: ${explain(error)}`, error))
+}
+
+/** Returns the attribute `outcome` of the metric `gossip_rpc_calls`. `toTypedError` must have converted the cause. */
+export const outcomeOf = (exit: Exit.Exit<unknown, unknown>): string => {
+  if (Exit.isSuccess(exit)) return "Succeeded"
+  if (!Cause.hasFails(exit.cause)) return "Interrupted"
+  const error = Cause.squash(exit.cause)
+  if (!(error instanceof RpcClientError)) return "Failed"
+  if (error.reason._tag === "SocketOpenError") return "NotCalled"
+  return error.reason._tag === "SocketCloseError" ? "Lost" : "Defect"
 }
