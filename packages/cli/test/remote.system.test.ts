@@ -157,6 +157,26 @@ describe("with other servers", () => {
       assert.strictEqual(JSON.parse((yield* run("members", "--json", "--url", url)).out)[1].zone, "eu-1")
     }))
 
+  it.live("`members` shows the metadata, and the sections of the library only as JSON", () =>
+    Effect.gen(function*() {
+      const metadata = { "app/Role": "worker", "app/Build": { version: 2 }, "@presence": "AQ==" }
+      const url = yield* serveJson(documentOf("a", { a: "Alive", b: "Dead" }, { metadata }))
+      const { out } = yield* run("members", "--url", url)
+      assert.match(out, /METADATA\na .* app\/Role=worker {2}app\/Build=\{"version":2\}\nb .* –$/)
+      assert.deepStrictEqual(JSON.parse((yield* run("members", "--json", "--url", url)).out)[0].metadata, metadata)
+      const internal = yield* serveJson(documentOf("a", undefined, { metadata: { "@presence": "AQ==" } }))
+      assert.notInclude((yield* run("members", "--url", internal)).out, "METADATA")
+    }))
+
+  it.live("`members` lists the metadata below each member if the terminal is too narrow", () =>
+    Effect.gen(function*() {
+      const { columns } = process.stdout
+      yield* Effect.addFinalizer(() => Effect.sync(() => Object.assign(process.stdout, { columns })))
+      process.stdout.columns = 60
+      const url = yield* serveJson(documentOf("a", undefined, { metadata: { role: "worker", owner: "team shop" } }))
+      assert.match((yield* run("members", "--url", url)).out, /LEASES\na .*\n {2}role=worker\n {2}owner="team shop"$/)
+    }))
+
   const unusable: Record<string, [Http.RequestListener, reason: string, timeout?: string]> = {
     "never ends its answer": [(_, response) => response.write("{"), "has not answered within 5 s", "5"],
     "sends too much": [(_, response) => response.end("x".repeat(5 * 1024 * 1024)), "larger than 4 MiB"],
@@ -179,6 +199,11 @@ describe("with other servers", () => {
       const text = `\u001b]0;title\u0007\u009b2J\u202e\r\n\u{e0041}a${"\u0301".repeat(50)}${"x".repeat(100_000)}`
       const document = documentOf(text, undefined, {
         cluster: text,
+        metadata: {
+          [text]: text,
+          nested: { [text]: [text] },
+          ...Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`section${index}`, "value"]))
+        },
         leases: [{ name: text, token: 1 }],
         problems: [{ kind: text, severity: "Error", nodes: [text], message: text, remedy: text }]
       })

@@ -11,7 +11,8 @@
  *
  * **Gotchas**
  *
- * A node's metadata is limited to 512 bytes in total.
+ * A node's metadata is limited to 512 bytes in total. Everybody who may read the status of the node sees its metadata,
+ * so keep secrets out of it.
  *
  * @since 0.1.0
  */

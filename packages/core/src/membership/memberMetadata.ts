@@ -1,9 +1,11 @@
 /** Reads all sections of a member's metadata, for the parts of a node that have no `Metadata.Service`. */
+import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { binary } from "../internal/binary.ts"
+import { Status } from "../node/Status.ts"
 import { unpackSections } from "./internal/table/metadataSections.ts"
 import type { Member, Membership } from "./Membership.ts"
 
@@ -35,3 +37,14 @@ export const toJson = (
       return [id, Option.getOrElse(json, () => Base64.encode(content))]
     })
   )
+
+/**
+ * Adds this node's metadata to its status document, until the scope closes. The document leaves out the values of other
+ * members, because the documents of 100 nodes would otherwise have 100 copies of each value.
+ *
+ * @param membership the service that the application gets, because {@link schemas} has its schemas under that service
+ */
+export const addToStatus = (membership: Membership["Service"]) => {
+  const part = Effect.map(membership.self, (self) => ({ metadata: toJson(membership, self) }))
+  return Status.use((status) => status.add(part, "the metadata"))
+}

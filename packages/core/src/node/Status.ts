@@ -31,8 +31,8 @@ export { Document, Event, Problem, Propagation } from "./internal/statusDocument
 
 /**
  * The fields that one feature contributes to the status document, for example `{ topics: [...] }`. To build the
- * document, the node concatenates each list (such as `topics`) of all contributions, and merges their `settings` and
- * their `sections`.
+ * document, the node concatenates each list (such as `topics`) of all contributions, and merges their `settings`,
+ * their `metadata` and their `sections`.
  *
  * @category models
  * @since 0.1.0

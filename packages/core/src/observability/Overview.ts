@@ -141,6 +141,10 @@ const limitForeign = (document: Status.Document): Status.Document => {
   return {
     ...kept,
     problems: clip(kept.problems),
-    sections: Object.fromEntries(Object.entries(kept.sections).filter(([, section]) => isShallow(section)))
+    ...kept.metadata && { metadata: withoutDeepValues(kept.metadata) },
+    sections: withoutDeepValues(kept.sections)
   }
 }
+
+const withoutDeepValues = (values: Status.Document["sections"]): Status.Document["sections"] =>
+  Object.fromEntries(Object.entries(values).filter(([, value]) => isShallow(value)))

@@ -4,6 +4,7 @@ import {
   Lease,
   LeaseStore,
   Membership,
+  Metadata,
   Presence,
   Readiness,
   ReplicatedCrdt,
@@ -27,6 +28,8 @@ class Notes extends ReplicatedMap.Service<Notes>()("test/Notes", texts) {}
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
 class Online extends Presence.Service<Online>()("test/Online", texts) {}
 class Visits extends ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: Crdt.GCounter }) {}
+
+class Role extends Metadata.Service<Role>()("test/Role", { value: Schema.Struct({ role: Schema.String }) }) {}
 
 const assertValid = (value: Status.Document) =>
   assert.deepStrictEqual(Schema.decodeSync(Schema.fromJsonString(Status.Document))(JSON.stringify(value)), value)
@@ -85,6 +88,22 @@ describe("the status document", () => {
       })
     ))
 
+  it("has the current metadata of its own node, but no values of other members", () =>
+    run(
+      {
+        nodes: 2,
+        gossip: { metadata: { raw: Uint8Array.of(1) } },
+        layer: ({ name }) => Role.layerWith({ role: `role of ${name}` })
+      },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", Role.use((role) => role.set({ role: "worker" })))
+        yield* sim.advance("2 seconds")
+        const status = yield* sim.peek("n0", document)
+        assert.deepStrictEqual(status.metadata, { raw: "AQ==", "test/Role": { role: "worker" } })
+        assert.notInclude(JSON.stringify(status), "role of n1")
+      })
+    ))
+
   it("contains no key and no data, even if a node cannot read the data", () => {
     const short = Schema.String.check(Schema.makeFilter((text: string) => text.length < 3 || `refused ${text}`))
     const strict = Layer.mergeAll(
@@ -95,7 +114,7 @@ describe("the status document", () => {
     return run(
       {
         nodes: 2,
-        gossip: { keys: keyOf(7), metadata: { role: new TextEncoder().encode("secret") } },
+        gossip: { keys: keyOf(7) },
         layer: (_, index) => index === 0 ? Layer.mergeAll(Notes.layer, News.layer, Online.layer) : strict
       },
       Effect.fnUntraced(function*(sim, lines) {

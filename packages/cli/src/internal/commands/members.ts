@@ -1,10 +1,11 @@
 /** The command `members`, which combines the member lists of all nodes into one table. */
+import type * as Status from "@effect-gossip/core/node/Status"
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import { overviewOf } from "../gather.ts"
-import { compareNames, duration, shorten, table } from "../layout.ts"
+import { compareNames, duration, shorten, table, widest, wrap } from "../layout.ts"
 import { isLive, label, type MemberStatus, type Seen, statuses } from "../memberStatus.ts"
 import * as Output from "../output.ts"
 import { warnIfIncomplete } from "../problems.ts"
@@ -30,6 +31,8 @@ interface Member {
   readonly uptime?: number
   readonly shards?: number
   readonly leases?: number
+  /** The value of each section of the member's metadata. */
+  readonly metadata?: Status.Document["metadata"]
 }
 
 const membersOf = ({ reports }: Overview.Document): Array<Member> => {
@@ -59,10 +62,32 @@ const membersOf = ({ reports }: Overview.Document): Array<Member> => {
         isReady: own.notReady.length === 0,
         uptime: own.writtenAt - own.startedAt,
         shards: own.shards.reduce((sum, { hosted }) => sum + hosted.length, 0),
-        leases: own.leases.length
+        leases: own.leases.length,
+        metadata: own.metadata ?? {}
       }
     }
   }).sort((a, b) => compareNames(a.name, b.name))
+}
+
+/** The table shows at most this many sections of a member's metadata, and this many characters of each value. */
+const maxSections = 8
+const maxValueLength = 60
+
+/** Returns whether effect-gossip uses a section of the metadata for itself. Only `--json` shows such sections. */
+const isInternal = (section: string): boolean => section === "@presence" || section.startsWith("@effect-gossip/")
+
+const showValue = (value: unknown): string => {
+  if (typeof value !== "string") return JSON.stringify(value)
+  return /^[^\s"]+$/.test(value) ? value : `"${value}"`
+}
+
+/** Returns a text such as `app/Role=worker` for each section of a member's metadata. */
+const showMetadata = ({ metadata = {} }: Member): Array<string> => {
+  const sections = Object.entries(metadata).filter(([section]) => !isInternal(section))
+  const shown = sections.slice(0, maxSections)
+    .map(([section, value]) => `${shorten(section)}=${shorten(showValue(value), maxValueLength)}`)
+  const omitted = sections.length - shown.length
+  return omitted === 0 ? shown : [...shown, `and ${omitted} more`]
 }
 
 const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
@@ -77,20 +102,28 @@ const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
   }
   const hasZones = members.some(({ zone }) => zone !== undefined)
   const showZone = (zone: string | undefined) => zone === undefined ? none : shorten(zone)
-  return table(
-    screen,
-    ["NAME", "ADDRESS", ...hasZones ? ["ZONE"] : [], "STATUS", "READY", "UPTIME", "SHARDS", "LEASES"],
-    members.map((member) => [
-      screen.paint("bold", shorten(member.name)),
-      shorten(member.address),
-      ...hasZones ? [showZone(member.zone)] : [],
-      showStatus(member),
-      showReady(member),
-      member.uptime === undefined ? none : duration(member.uptime),
-      String(member.shards ?? none),
-      String(member.leases ?? none)
-    ])
-  )
+  const titles = ["NAME", "ADDRESS", ...hasZones ? ["ZONE"] : [], "STATUS", "READY", "UPTIME", "SHARDS", "LEASES"]
+  const rows = members.map((member) => [
+    screen.paint("bold", shorten(member.name)),
+    shorten(member.address),
+    ...hasZones ? [showZone(member.zone)] : [],
+    showStatus(member),
+    showReady(member),
+    member.uptime === undefined ? none : duration(member.uptime),
+    String(member.shards ?? none),
+    String(member.leases ?? none)
+  ])
+  const metadata = members.map(showMetadata)
+  if (metadata.every((sections) => sections.length === 0)) return table(screen, titles, rows)
+
+  const wideRows = rows.map((row, index) => [...row, metadata[index]!.join("  ") || none])
+  const wideTable = table(screen, [...titles, "METADATA"], wideRows)
+  if (widest(wideTable) <= screen.width) return wideTable
+
+  // The terminal is too narrow for another column, so list the metadata below the row of each member.
+  const [header, ...lines] = table(screen, titles, rows)
+  const linesBelow = (index: number) => metadata[index]!.flatMap((section) => wrap(screen, "  ", section, "    "))
+  return [header!, ...lines.flatMap((line, index) => [line, ...linesBelow(index)])]
 }
 
 const all = Flag.Boolean("all").pipe(

@@ -112,8 +112,12 @@ export const make: (
       problems: problems.sort(errorsFirst),
       events: events.latest()
     }
-    // Add the sections after the limits have been applied, because `Status.addSection` already limits their size.
-    return { ...clip(limitRows(document)), sections: Object.assign({}, ...all.map((part) => part.sections)) }
+    // Add the metadata and the sections after the limits have been applied, because their size is already limited.
+    return {
+      ...clip(limitRows(document)),
+      metadata: Object.fromEntries(all.flatMap((part) => Object.entries(part.metadata ?? {}))),
+      sections: Object.assign({}, ...all.map((part) => part.sections))
+    }
   }
 
   const recordUnsafe = (event: Omit<Event, "at">) => events.add({ at: clock.currentTimeMillisUnsafe(), ...event })

@@ -142,7 +142,8 @@ const Entities = Schema.Struct({
 })
 
 /**
- * The document in which a node describes itself. It contains no keys and no data of the application.
+ * The document in which a node describes itself. It contains no keys, and none of the application's messages or
+ * replicated data.
  *
  * The value is plain JSON. Times with the suffix `At` are Unix times in milliseconds, by the clock of this node. Names
  * and texts can come from peers, so escape them before you show them.
@@ -166,6 +167,11 @@ export const Document = Schema.Struct({
   problems: Schema.Array(Problem),
   /** The live members, with this node first, and the 64 members that have departed most recently. */
   members: Schema.Array(Member),
+  /**
+   * The metadata of this node, by section. A value is JSON if the `Metadata.Service` layer of its section runs in this
+   * process, and otherwise a string with its bytes in base64.
+   */
+  metadata: Schema.optionalKey(Schema.Record(Schema.String, Schema.Json)),
   connections: Schema.Array(Connection),
   topics: Schema.Array(Topic),
   collections: Schema.Array(Collection),
