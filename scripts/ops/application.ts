@@ -11,7 +11,10 @@ import { SqlClient } from "effect/sql"
 
 class Scores extends ReplicatedMap.Service<Scores>()("ops/Scores", { key: Schema.Int, value: Schema.Int }) {}
 
-class News extends Topic.Service<News>()("ops/News", { payload: Schema.Int }) {}
+class News extends Topic.Service<News>()("ops/News", { payload: Schema.String }) {}
+
+/** The size of each message of the topic, in bytes. */
+const messageSize = Number(process.env["MESSAGE_SIZE"] ?? 2)
 
 const Room = Entity.make("Room", [Rpc.make("Visit")])
 
@@ -19,7 +22,8 @@ const Load = Layer.effectDiscard(Effect.gen(function*() {
   const scores = yield* Scores
   const news = yield* News
   const roomOf = yield* Room.client
-  for (const work of [(n: number) => scores.set(n, n), news.publish, (n: number) => roomOf(`room-${n}`).Visit()]) {
+  const publish = () => news.publish("x".repeat(messageSize))
+  for (const work of [(n: number) => scores.set(n, n), publish, (n: number) => roomOf(`room-${n}`).Visit()]) {
     const step = Effect.flatMap(Random.nextIntBetween(0, 100), (n) => Effect.exit<unknown, Error, never>(work(n)))
     yield* step.pipe(Effect.delay("200 millis"), Effect.forever, Effect.forkScoped)
   }

@@ -1,5 +1,5 @@
 /**
- * `pnpm test:ops`: breaks clusters of real processes in ten ways. Each time, `effect-gossip doctor` must name the node
+ * `pnpm test:ops`: breaks clusters of real processes in twelve ways. Each time, `effect-gossip doctor` must name the node
  * and the cause, and nothing else. It must report nothing about a healthy cluster, also during a deploy.
  *
  * The script of this name in `package.json` runs this file in a new network namespace. Arguments choose among the parts.
@@ -34,14 +34,15 @@ const deploy = Effect.gen(function*() {
 })
 
 /** Three machines with seeds, a key and a lease store. The faults hit `c`. */
-const threeMachines = Effect.fnUntraced(function*(network: number) {
+const threeMachines = Effect.fnUntraced(function*(network: number, env: Record<string, string> = {}) {
   const [a, b, c] = yield* Effect.forEach([1, 2, 3] as const, yield* makeNetwork(network))
   const cluster = yield* makeCluster({
     GOSSIP_SEEDS: [a, b!, c!].map(({ host }) => `${host}:7946`).join(),
     GOSSIP_KEYS: newKey(),
     LEASE_FILE: yield* newLeaseFile,
     // a broken node cannot hand its data over
-    GOSSIP_LEAVE_TIMEOUT: "2 seconds"
+    GOSSIP_LEAVE_TIMEOUT: "2 seconds",
+    ...env
   })
   yield* Effect.all([cluster.start("a", a), cluster.start("b", b!), cluster.start("c", c!)], { concurrency: 3 })
   yield* cluster.expectRecovery("three machines")
@@ -104,6 +105,17 @@ const network = Effect.gen(function*() {
   yield* cluster.expectRecovery("with a working network")
 })
 
+/** Both faults begin after the join, and let the small datagrams of the failure detector pass. */
+const connections = Effect.gen(function*() {
+  const { cluster, expect, machine } = yield* threeMachines(5, { MESSAGE_SIZE: "5000" })
+  yield* machine.block("meta l4proto tcp")
+  yield* expect("blocked TCP", "BlockedTcp", /connections to it do not open/)
+  yield* machine.unblock
+  yield* machine.block("meta length gt 1280")
+  yield* expect("a tunnel that drops large packets", "BlockedTcp", /open connections with it keep stalling/)
+  yield* assertLog(cluster, /lower the MTU/)
+})
+
 const stalls = Effect.gen(function*() {
   const { cluster, expect } = yield* threeMachines(4)
   yield* cluster.node("c").signal("SIGSTOP")
@@ -127,7 +139,7 @@ const run = <E, R>(parts: Record<string, Effect.Effect<void, E, R>>) =>
 
 // the healthy cluster runs alone, because a lack of CPU time would be a real problem
 run({ deploy }).pipe(
-  Effect.andThen(run({ settings, addresses, network, stalls })),
+  Effect.andThen(run({ settings, addresses, network, connections, stalls })),
   Effect.andThen(run({ platforms })),
   Effect.provide(NodeServices.layer),
   NodeRuntime.runMain

@@ -12,6 +12,7 @@ import * as Dns from "effect/net/Dns"
 import * as Queue from "effect/Queue"
 import * as Scope from "effect/Scope"
 import * as Dgram from "node:dgram"
+import * as Diagnostics from "node:diagnostics_channel"
 import { isMainThread } from "node:worker_threads"
 import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
 import { bytes, filled, freeAddress, listen, live6, open, portOf, reasonOf, tagOf, take, udp } from "./utils.ts"
@@ -34,6 +35,19 @@ const answer = (text: (from: Address.Address) => Effect.Effect<string>): Handler
 const answerWithHost = answer((from) => Effect.succeed(Address.parts(from).host))
 
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
+
+it.live("enlarges the kernel's send buffer, so that datagrams to a host without power do not fill it", () =>
+  Effect.gen(function*() {
+    const sockets: Array<Dgram.Socket> = []
+    const keep = (message: unknown) => sockets.push((message as { socket: Dgram.Socket }).socket)
+    yield* Effect.acquireRelease(
+      Effect.sync(() => Diagnostics.subscribe("udp.socket", keep)),
+      () => Effect.sync(() => Diagnostics.unsubscribe("udp.socket", keep))
+    )
+    yield* open({})
+    // 208 KiB is the default of Linux, and also the most that it keeps for one such host
+    assert.isAbove(sockets.at(-1)!.getSendBufferSize(), 208 * 1024)
+  }))
 
 describe("options", () => {
   const bad: ReadonlyArray<readonly [option: keyof UdpTransport.Options, value: unknown]> = [

@@ -90,6 +90,14 @@ describe("Overview.compare", () => {
     assert.deepStrictEqual(diagnose({ c: { settings } }), [])
   })
 
+  it("does not advise smaller datagrams for a link on which connections fail too", () => {
+    const reports = (kind: string, node: string) =>
+      ({ problems: [{ kind, severity: "Warning", nodes: [node], message: "", remedy: "" }] }) as const
+    const a = reports("SmallDatagrams", "c")
+    assert.deepStrictEqual(diagnose({ a, c: reports("BlockedTcp", "a") }), ["BlockedTcp a c"])
+    assert.include(diagnose({ a, c: reports("BlockedTcp", "b") }), "SmallDatagrams a c")
+  })
+
   it("names a node with another lease store, and ignores a node without leases", () => {
     const store = (id: number) => ({ settings: { leases: `the lease store ${id}` } })
     assert.deepStrictEqual(diagnose({ a: store(1), b: store(2), c: store(1) }), ["WrongLeases b"])

@@ -1,4 +1,4 @@
-/** The ten faults of `pnpm test:ops`, with more variants, under virtual time. */
+/** Faults of `pnpm test:ops`, with more variants, under virtual time. */
 import { Address, type Gossip, Lease, LeaseStore, ReplicatedMap, Transport } from "@effect-gossip/core"
 import { Fault, Operation, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"

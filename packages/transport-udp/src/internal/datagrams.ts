@@ -58,7 +58,8 @@ export const make = Effect.fnUntraced(function*(options: {
   readonly shutdown: Shutdown
 }) {
   const { reach, settings, shutdown, socket } = options
-  yield* sizeBuffer(socket, settings.kernelReceiveBufferSize)
+  yield* sizeBuffer(socket, "receive", settings.kernelReceiveBufferSize)
+  yield* sizeBuffer(socket, "send", sendBufferSize)
   const context = yield* Effect.context<never>()
 
   // ---------------------------------------------------------------------------
@@ -146,34 +147,50 @@ export const make = Effect.fnUntraced(function*(options: {
 })
 
 /**
- * Asks the kernel for a receive buffer of `size` bytes, or else for half the size, and so on. Never fails.
+ * The size that the transport requests for the kernel's send buffer, in bytes.
+ *
+ * If a host has lost its power, datagrams to it wait in this buffer while the kernel asks for its hardware address
+ * (ARP). Linux keeps up to 208 KiB for each such host, which is also the default size of the whole buffer. So with the
+ * default, one such host would delay the datagrams to all other members for seconds.
  */
-const sizeBuffer = (socket: Dgram.Socket, size: number) =>
+const sendBufferSize = 2 * 1024 * 1024
+
+/** The methods of the socket for each buffer of the kernel, and the setting that limits its size on Linux. */
+const buffers = {
+  receive: { set: "setRecvBufferSize", get: "getRecvBufferSize", limit: "net.core.rmem_max" },
+  send: { set: "setSendBufferSize", get: "getSendBufferSize", limit: "net.core.wmem_max" }
+} as const
+
+type Direction = keyof typeof buffers
+
+/** Asks the kernel for a buffer of `size` bytes, or else for half the size, and so on. Never fails. */
+const sizeBuffer = (socket: Dgram.Socket, direction: Direction, size: number) =>
   Effect.suspend(() => {
     if (size === 0) return Effect.void
-    const granted = grant(socket, size)
+    const granted = grant(socket, direction, size)
     return granted >= size
       ? Effect.void
       : Effect.logDebug(
-        `the kernel grants a UDP receive buffer of ${granted} bytes, not ${size}: bursts may overflow it ` +
-          "(net.core.rmem_max raises it on Linux)"
+        `the kernel grants a UDP ${direction} buffer of ${granted} bytes, not ${size}: bursts may overflow it ` +
+          `(${buffers[direction].limit} raises it on Linux)`
       )
   })
 
 /** Every system provides at least this buffer size by default, in bytes. */
 const smallestBuffer = 65_536
 
-const grant = (socket: Dgram.Socket, size: number): number => {
+const grant = (socket: Dgram.Socket, direction: Direction, size: number): number => {
+  const { get, set } = buffers[direction]
   try {
     for (let asked = size; asked === size || asked >= smallestBuffer; asked = Math.floor(asked / 2)) {
       try {
-        socket.setRecvBufferSize(asked)
+        socket[set](asked)
         break
       } catch {
         // Try half the size. Some systems throw for a size above their limit, while others silently reduce it.
       }
     }
-    const granted = socket.getRecvBufferSize()
+    const granted = socket[get]()
     // Linux reports twice the size, because it includes the kernel's bookkeeping overhead
     return process.platform === "linux" ? granted / 2 : granted
   } catch {

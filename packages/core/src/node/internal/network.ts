@@ -63,6 +63,8 @@ export const make = Effect.fnUntraced(function*(
     directory: () => actor.directory,
     protocol: () => actor.membership?.protocol.name,
     route: (to) => link.paths.senders.route(to),
+    onOpened: (peer) => inStep(() => link.stalledConnections.opened(peer)),
+    onFailed: (peer, failure) => inStep(() => link.stalledConnections.failed(peer, failure)),
     admit: (host, peer, self) =>
       Effect.callback((resume) => {
         // wait for the end of the step, so that the list of members contains the peer

@@ -122,12 +122,12 @@ const makeProtocol = (member: string, endpoint: string) =>
           isBusy: () => requests.size > 0,
           onData: (bytes) => receive(session, bytes),
           onEnd: ({ kind, problem }) => {
+            // Only log the failure, because it does not show the cause. The link layer reports blocked connections.
             if ((kind === "TimedOut" || kind === "Unreachable") && liveAddress() === address) {
               node.warn(
                 `link to ${member}`,
                 `calls from ${node.id} do not reach the member ${member} at ${address}: ${problem}. ` +
-                  "If that process is running, check the TCP link between the two nodes",
-                { kind: "BlockedTcp", severity: "Error", nodes: [member], gracePeriod: 15_000 }
+                  "Check that process, and the network between the two nodes"
               )
             }
             return failRequests(session, (request) => CallErrors.lost(request, problem))

@@ -40,6 +40,7 @@ import {
 import { Handshake, inquiryPurpose, type Local, refused, type Target, watchPurpose } from "./handshake.ts"
 import type { RefusalReason } from "./handshakeMessages.ts"
 import { RecordType } from "./records.ts"
+import type { Failure } from "./stalledConnections.ts"
 
 const mebibyte = 1024 * 1024
 
@@ -114,6 +115,10 @@ export interface Options extends Omit<Local, "isReady"> {
   readonly counters: Counters
   /** Returns the address at which this node reaches the peer that advertises an address. */
   readonly route: (to: Address) => Address
+  /** Called when this node has opened a connection, and the handshake has succeeded. */
+  readonly onOpened: (peer: Peer) => void
+  /** Called when the network has failed a connection with a peer whose name is known. */
+  readonly onFailed: (peer: Peer, failure: Failure) => void
 }
 
 interface Entry {
@@ -176,7 +181,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     accept,
     open: (target, handlers) => {
       const connection = new Connection(runtime)
-      const opening = Effect.map(connect(connection, target), () => handlers.onOpen?.())
+      const opening = Effect.map(connect(connection, target), () => {
+        options.onOpened(connection.remote!)
+        handlers.onOpen?.()
+      })
       const life = run(add(connection, "opened", target, handlers), opening)
       // start later, so that no handler runs before the caller has the connection
       runtime.schedule(() => track(fork(life)))
@@ -202,7 +210,7 @@ type Table = ReturnType<typeof makeTable>
 
 /** Keeps the connections of both sides. It reads their records, enforces the limits, and closes the unused ones. */
 const makeTable = (
-  { drop, maxRequestSize }: Options,
+  { drop, maxRequestSize, onFailed }: Options,
   { fork, schedule }: Pick<Runtime, "fork" | "schedule">,
   now: () => number
 ) => {
@@ -293,6 +301,13 @@ const makeTable = (
     }
   })
 
+  /** Calls `onFailed` if the network has ended a connection, and not a decision of one of the two nodes. */
+  const reportFailure = ({ end, remote }: Connection, { address, name }: Target) => {
+    const { kind, mismatch, problem } = end!
+    const hasFailed = kind === "TimedOut" || (kind === "Unreachable" && mismatch === undefined)
+    if (hasFailed && name !== undefined) onFailed({ id: name, address }, { wasOpen: remote !== undefined, problem })
+  }
+
   /** Runs `opening`, and then passes each record to the handlers until the connection ends. */
   const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
     const onDefect = logDefect(target.purpose)
@@ -307,6 +322,7 @@ const makeTable = (
       Effect.onExit(() => {
         connection.close(stopped)
         entries.delete(connection)
+        reportFailure(connection, target)
         return Effect.catchDefect(Effect.suspend(() => handlers.onEnd(connection.end!)), onDefect)
       })
     )

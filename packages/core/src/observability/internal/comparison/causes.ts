@@ -31,6 +31,9 @@ const symptoms = new Set(["NotJoined", "Alone", "BlockedTcp"])
 /** Replaces "this node" and "this process" in a text with the name of the node that has written it. */
 const withName = (text: string, name: string): string => text.replaceAll(/\bthis (node|process)\b/gi, () => name)
 
+/** Returns a key for the link between two nodes, which is the same for both directions. */
+const linkOf = (one: string, other: string): string => JSON.stringify([one, other].sort())
+
 /** Merges the reports of one problem from several nodes into a single problem. */
 const merge = (group: ReadonlyArray<Reported>): Problem => {
   const nodes = isAboutLink(group[0]!)
@@ -76,6 +79,10 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
   // The nodes whose lease store differs from that of the others.
   const rivals = new Set(compared.filter(({ kind }) => kind === "WrongLeases").flatMap(({ nodes }) => nodes))
   const stalled = new Set(reported.filter(({ kind }) => kind === "Stalled").map(({ reporter }) => reporter))
+  const blockedLinks = new Set(
+    reported.filter(({ kind }) => kind === "BlockedTcp")
+      .flatMap(({ nodes, reporter }) => nodes.map((node) => linkOf(reporter, node)))
+  )
   const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
   const running = new Set([...documents.map(({ name }) => name), ...silent])
   const explained = new Set(
@@ -90,6 +97,8 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (comparedKinds.has(kind) || (apart.size > 0 && symptoms.has(kind))) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
+    // If connections fail too, the remedy of `SmallDatagrams` cannot help, and that of `BlockedTcp` names the MTU.
+    if (kind === "SmallDatagrams") return !nodes.some((node) => blockedLinks.has(linkOf(reporter, node)))
     // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.
     if (kind === "LeaseStoreFails" && stalled.has(reporter)) return false
     // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. Its

@@ -1,0 +1,149 @@
+/**
+ * Reports the problem `BlockedTcp` if the connections with a live member keep failing, although datagrams reach it.
+ *
+ * A failed connection alone does not show the cause. The member may have crashed, its process may lack CPU time, or
+ * the network may lose packets of all kinds. But these faults also affect datagrams. So the first failure starts a
+ * **series**, during which the node tests the datagrams:
+ *
+ * ```text
+ * this node                           member
+ *   a connection                 ->   no answer for 10 s, or the port rejects it
+ *   PathProbe, once per second   ->
+ *                                <-   PathAck
+ *   further connections          ->   no answer: the node reports the problem
+ * ```
+ *
+ * The series ends, and the problem with it, if
+ *
+ * - too many probes get no answer in time,
+ * - the member is no longer live,
+ * - no connection has failed for a minute, or
+ * - a connection opens, and the last failure was an attempt to open one. A new connection proves nothing after other
+ *   failures, because a tunnel that drops large packets still passes the small ones of the handshake.
+ */
+import { type Address, parts } from "../../../Address.ts"
+import type { KernelContext } from "../../kernel.ts"
+import type { LiveMembers, Peer } from "../../Protocol.ts"
+import type { Message, PathAck } from "./messages.ts"
+
+// All times are in milliseconds.
+
+/**
+ * The node reports a series once it has `minFailures` failures, and has lasted for `minDuration`. The duration is
+ * longer than the timeout of a connection, so that one outage does not suffice even if it ends several connections.
+ */
+const minFailures = 3
+const minDuration = 15_000
+
+/** A series ends if no connection has failed for this long. */
+const maxPause = 60_000
+
+/** The time between two probes. An answer counts only if it arrives before the next probe. */
+const probeInterval = 1000
+
+/** A series ends if more than `maxMissed` of the last `probeWindow` probes have got no answer. */
+const maxMissed = 2
+const probeWindow = 10
+
+/** A connection that has timed out, or whose attempt to connect has failed. */
+export interface Failure {
+  /** Whether the handshake had succeeded. */
+  readonly wasOpen: boolean
+  readonly problem: string
+}
+
+interface Series {
+  readonly member: Peer
+  readonly firstAt: number
+  lastAt: number
+  failures: number
+  wasLastOpen: boolean
+  /** The latest probes, the oldest first. */
+  readonly probes: Array<{ readonly nonce: number; isAnswered: boolean }>
+}
+
+type Context = Pick<KernelContext<Message>, "address" | "now" | "send" | "setTimer" | "warn">
+
+export class StalledConnections {
+  readonly #context: Context
+  readonly #members: Pick<LiveMembers, "get">
+  readonly #hasDetour: (address: Address) => boolean
+  /** The series by the addresses of their members. Only live members have one, which limits the size of this map. */
+  readonly #series = new Map<Address, Series>()
+  #nextNonce = 0
+
+  /** @param hasDetour returns whether the node reaches a peer only at another address than the advertised one */
+  constructor(context: Context, members: Pick<LiveMembers, "get">, hasDetour: (address: Address) => boolean) {
+    this.#context = context
+    this.#members = members
+    this.#hasDetour = hasDetour
+  }
+
+  /** Called when a connection with a peer has failed, whichever side has opened it. */
+  failed(peer: Peer, failure: Failure): void {
+    if (!this.#isTestable(peer)) return
+    const { now } = this.#context
+    const known = this.#series.get(peer.address)
+    const series = known?.member.id === peer.id ? known : this.#start(peer)
+    series.failures++
+    series.lastAt = now
+    series.wasLastOpen = failure.wasOpen
+    if (series.failures >= minFailures && now - series.firstAt >= minDuration) this.#report(series, failure)
+  }
+
+  /** Called when this node has opened a connection to a peer. */
+  opened({ address }: Peer): void {
+    if (this.#series.get(address)?.wasLastOpen === false) this.#series.delete(address)
+  }
+
+  /** Called for each `PathAck`, also if it answers a probe of `paths.ts`. */
+  acknowledged({ nonce, sender }: typeof PathAck.Type): void {
+    const probe = this.#series.get(sender)?.probes.at(-1)
+    if (probe?.nonce === nonce) probe.isAnswered = true
+  }
+
+  // A member with a detour is left out, because the problem `WrongAddress` already explains its failed connections.
+  #isTestable({ address, id }: Peer): boolean {
+    return this.#members.get(id)?.address === address && !this.#hasDetour(address)
+  }
+
+  #isCurrent(series: Series): boolean {
+    return this.#series.get(series.member.address) === series
+  }
+
+  #start(member: Peer): Series {
+    const { now } = this.#context
+    const series: Series = { member, firstAt: now, lastAt: now, failures: 0, wasLastOpen: false, probes: [] }
+    this.#series.set(member.address, series)
+    this.#context.setTimer(probeInterval, () => this.#probeOrEnd(series))
+    return series
+  }
+
+  #probeOrEnd(series: Series): void {
+    if (!this.#isCurrent(series)) return
+    const context = this.#context
+    const { lastAt, member, probes } = series
+    const missed = probes.filter(({ isAnswered }) => !isAnswered).length
+    if (missed > maxMissed || !this.#isTestable(member) || context.now - lastAt >= maxPause) {
+      this.#series.delete(member.address)
+      return
+    }
+    const nonce = this.#nextNonce++
+    probes.push({ nonce, isAnswered: false })
+    if (probes.length > probeWindow) probes.shift()
+    context.send(member.address, { _tag: "PathProbe", sender: context.address, nonce })
+    context.setTimer(probeInterval, () => this.#probeOrEnd(series))
+  }
+
+  #report(series: Series, { problem, wasOpen }: Failure): void {
+    const { address, id } = series.member
+    const symptom = wasOpen ? "open connections with it keep stalling" : `connections to it do not open (${problem})`
+    this.#context.warn(
+      `connections with ${id}`,
+      `the member ${id} at ${address} answers the datagrams of this node, but ${symptom}, so large messages and ` +
+        `calls may not arrive. Open TCP port ${parts(address).port} in both directions. If it is open, a tunnel or ` +
+        "VPN may drop large packets: lower the MTU of the network interfaces to that of the tunnel",
+      { kind: "BlockedTcp", severity: "Error", nodes: [id], isActive: () => this.#isCurrent(series) }
+    )
+  }
+}
