@@ -90,12 +90,12 @@ describe("Overview.compare", () => {
     assert.deepStrictEqual(diagnose({ c: { settings } }), [])
   })
 
-  it("does not advise smaller datagrams for a link on which connections fail too", () => {
+  it.for(["SmallDatagrams", "MemberLags"])("leaves out %s for a link on which connections fail", (symptom) => {
     const reports = (kind: string, node: string) =>
       ({ problems: [{ kind, severity: "Warning", nodes: [node], message: "", remedy: "" }] }) as const
-    const a = reports("SmallDatagrams", "c")
+    const a = reports(symptom, "c")
     assert.deepStrictEqual(diagnose({ a, c: reports("BlockedTcp", "a") }), ["BlockedTcp a c"])
-    assert.include(diagnose({ a, c: reports("BlockedTcp", "b") }), "SmallDatagrams a c")
+    assert.include(diagnose({ a, c: reports("BlockedTcp", "b") }).join(), symptom)
   })
 
   it("names a node with another lease store, and ignores a node without leases", () => {

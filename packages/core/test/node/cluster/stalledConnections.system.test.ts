@@ -68,11 +68,13 @@ describe("the problem BlockedTcp", () => {
     )
   })
 
-  it.for([
-    ["drops", Fault.blockTcp(["n2"])],
-    ["rejects", Fault.rejectTcp(["n2"])],
-    ["drops, on a link with 1% loss,", [Fault.link(["n2"], { loss: 0.01 }), Fault.blockTcp(["n2"])]]
-  ] as const)("lasts as long as a firewall %s TCP", ([, fault]) => {
+  it.for(
+    [
+      ["drops TCP", Fault.blockTcp(["n2"])],
+      ["rejects TCP", Fault.rejectTcp(["n2"])],
+      ["drops TCP on a link with 1% loss", [Fault.link(["n2"], { loss: 0.01 }), Fault.blockTcp(["n2"])]]
+    ] as const
+  )("lasts as long as a firewall %s", ([, fault]) => {
     run(
       ["messages", "calls"],
       Effect.fnUntraced(function*(sim) {
@@ -90,16 +92,18 @@ describe("the problem BlockedTcp", () => {
 
   const pauses = Array.from({ length: 10 }, (_, index) => Fault.pause("n2", { at: index * 12_000, for: 11_500 }))
 
-  it.for([
-    ["40% packet loss", Fault.link(["n0", "n1", "n2"], { loss: 0.4 })],
-    ["a starved member", Fault.slow("n2", "500 millis")],
-    ["a member that pauses again and again", pauses],
-    ["a member that pauses for 45 s", Fault.pause("n2", { for: "45 seconds" })],
-    ["a member whose machine has crashed", Fault.crash("n2")],
-    ["a member whose process was killed", Fault.kill("n2")],
-    ["a partition", Fault.partition(["n2"], { for: "25 seconds" })],
-    ["a firewall that blocks TCP for 15 s", Fault.blockTcp(["n2"], { for: "15 seconds" })]
-  ] as const)("does not appear for %s", ([, fault]) => {
+  it.for(
+    [
+      ["40% packet loss", Fault.link(["n0", "n1", "n2"], { loss: 0.4 })],
+      ["a starved member", Fault.slow("n2", "500 millis")],
+      ["a member that pauses again and again", pauses],
+      ["a member that pauses for 45 s", Fault.pause("n2", { for: "45 seconds" })],
+      ["a member whose machine has crashed", Fault.crash("n2")],
+      ["a member whose process was killed", Fault.kill("n2")],
+      ["a partition", Fault.partition(["n2"], { for: "25 seconds" })],
+      ["a firewall that blocks TCP for 15 s", Fault.blockTcp(["n2"], { for: "15 seconds" })]
+    ] as const
+  )("does not appear for %s", ([, fault]) => {
     run(
       ["messages", "calls"],
       Effect.fnUntraced(function*(sim) {

@@ -28,6 +28,12 @@ export const separations: ReadonlySet<string> = new Set([
 /** The kinds of problems that even a healthy node reports if another fault separates it from other nodes. */
 const symptoms = new Set(["NotJoined", "Alone", "BlockedTcp"])
 
+/**
+ * The kinds of problems that `BlockedTcp` on the same link explains. Their own remedies, such as a lower
+ * `maxDatagramSize`, cannot help while connections fail.
+ */
+const symptomsOfBlockedTcp = new Set(["SmallDatagrams", "MemberLags"])
+
 /** Replaces "this node" and "this process" in a text with the name of the node that has written it. */
 const withName = (text: string, name: string): string => text.replaceAll(/\bthis (node|process)\b/gi, () => name)
 
@@ -97,8 +103,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (comparedKinds.has(kind) || (apart.size > 0 && symptoms.has(kind))) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
-    // If connections fail too, the remedy of `SmallDatagrams` cannot help, and that of `BlockedTcp` names the MTU.
-    if (kind === "SmallDatagrams") return !nodes.some((node) => blockedLinks.has(linkOf(reporter, node)))
+    if (symptomsOfBlockedTcp.has(kind)) return !nodes.some((node) => blockedLinks.has(linkOf(reporter, node)))
     // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.
     if (kind === "LeaseStoreFails" && stalled.has(reporter)) return false
     // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. Its
