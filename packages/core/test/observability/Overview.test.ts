@@ -90,6 +90,14 @@ describe("Overview.compare", () => {
     assert.deepStrictEqual(diagnose({ c: { settings } }), [])
   })
 
+  it.for(["SmallDatagrams", "MemberLags"])("leaves out %s for a link on which connections fail", (symptom) => {
+    const reports = (kind: string, node: string) =>
+      ({ problems: [{ kind, severity: "Warning", nodes: [node], message: "", remedy: "" }] }) as const
+    const a = reports(symptom, "c")
+    assert.deepStrictEqual(diagnose({ a, c: reports("BlockedTcp", "a") }), ["BlockedTcp a c"])
+    assert.include(diagnose({ a, c: reports("BlockedTcp", "b") }).join(), symptom)
+  })
+
   it("names a node with another lease store, and ignores a node without leases", () => {
     const store = (id: number) => ({ settings: { leases: `the lease store ${id}` } })
     assert.deepStrictEqual(diagnose({ a: store(1), b: store(2), c: store(1) }), ["WrongLeases b"])

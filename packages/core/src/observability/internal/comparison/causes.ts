@@ -28,8 +28,17 @@ export const separations: ReadonlySet<string> = new Set([
 /** The kinds of problems that even a healthy node reports if another fault separates it from other nodes. */
 const symptoms = new Set(["NotJoined", "Alone", "BlockedTcp"])
 
+/**
+ * The kinds of problems that `BlockedTcp` on the same link explains. Their own remedies, such as a lower
+ * `maxDatagramSize`, cannot help while connections fail.
+ */
+const symptomsOfBlockedTcp = new Set(["SmallDatagrams", "MemberLags"])
+
 /** Replaces "this node" and "this process" in a text with the name of the node that has written it. */
 const withName = (text: string, name: string): string => text.replaceAll(/\bthis (node|process)\b/gi, () => name)
+
+/** Returns a key for the link between two nodes, which is the same for both directions. */
+const linkOf = (one: string, other: string): string => JSON.stringify([one, other].sort())
 
 /** Merges the reports of one problem from several nodes into a single problem. */
 const merge = (group: ReadonlyArray<Reported>): Problem => {
@@ -76,6 +85,10 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
   // The nodes whose lease store differs from that of the others.
   const rivals = new Set(compared.filter(({ kind }) => kind === "WrongLeases").flatMap(({ nodes }) => nodes))
   const stalled = new Set(reported.filter(({ kind }) => kind === "Stalled").map(({ reporter }) => reporter))
+  const blockedLinks = new Set(
+    reported.filter(({ kind }) => kind === "BlockedTcp")
+      .flatMap(({ nodes, reporter }) => nodes.map((node) => linkOf(reporter, node)))
+  )
   const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
   const running = new Set([...documents.map(({ name }) => name), ...silent])
   const explained = new Set(
@@ -90,6 +103,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (comparedKinds.has(kind) || (apart.size > 0 && symptoms.has(kind))) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
+    if (symptomsOfBlockedTcp.has(kind)) return !nodes.some((node) => blockedLinks.has(linkOf(reporter, node)))
     // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.
     if (kind === "LeaseStoreFails" && stalled.has(reporter)) return false
     // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. Its
