@@ -2,6 +2,7 @@ import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
 import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
 import { isLive } from "@effect-gossip/core/membership/Membership"
 import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -98,4 +99,38 @@ describe("a partition", () => {
         }))
     })
   }
+})
+
+describe("a seed that does not answer at once", () => {
+  for (const [protocol, layer] of protocols) {
+    it(`gets at most 4 connections from a new node while it is busy for 8 s, with ${protocol}`, () => {
+      const seeds = ["n0", "n1", "n2"]
+      const joiners = ["a", "b", "c", "d"]
+      Simulation.runUnsafe(
+        { nodes: seeds, seed: 1, protocol: layer, gossip: { seeds } },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
+          yield* sim.inject(seeds.map((name) => Fault.pause(name, { for: "8 seconds" })))
+          const before = sim.network.totals().connections
+          for (const name of joiners) yield* Effect.forkChild(sim.join(name), { startImmediately: true })
+          yield* sim.advance("7900 millis")
+          assert.isAtMost(sim.network.totals().connections - before, 4 * seeds.length * joiners.length)
+          yield* sim.until(sim.isAgreed, { atMost: "20 seconds", every: "500 millis" })
+        })
+      )
+    })
+  }
+
+  it("is found within 5 s after a partition of 12 s has healed", () => {
+    Simulation.runUnsafe(
+      { nodes: ["n0", "a"], seed: 1, start: false, gossip: { seeds: ["n0"] } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.start("n0")
+        yield* sim.inject(Fault.partition(["a"], { for: "12 seconds" }))
+        yield* Effect.forkChild(sim.start("a"), { startImmediately: true })
+        yield* sim.advance("12 seconds")
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds", every: "100 millis" })
+      })
+    )
+  })
 })

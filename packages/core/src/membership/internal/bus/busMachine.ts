@@ -88,7 +88,7 @@ export class BusMachine extends BaseMachine {
     })
     this.#reports = new FailureReports(this.#bus, this.#pinging, () => this.majority)
     this.#handshakes = new Handshakes(this.#bus, (to, nonce) => this.#ping(to, nonce, []))
-    const indirect = new IndirectStates(this.state, (from) => this.contact(from, undefined))
+    const indirect = new IndirectStates(this.state, (from) => this.joining.contact(from, undefined))
     this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.admission, indirect)
   }
 
@@ -373,11 +373,11 @@ export class BusMachine extends BaseMachine {
     if (problem !== undefined || response?._tag !== "BusPong") {
       context.count(MembershipMetrics.syncs, { reason: "failed" })
       context.log("Debug", `MEET with ${to} failed: ${problem}`)
-      return joining.failed(problem!, query)
+      return joining.failed(to, problem!, query)
     }
     const { clock, members = [], self }: typeof BusPong.Type = response
     const mismatch = rules.clock.mismatch(self.incarnation, clock, state.self.state.incarnation)
-    if (mismatch !== undefined) return joining.failed(mismatch, query)
+    if (mismatch !== undefined) return joining.failed(to, mismatch, query)
     const sizeBefore = state.clusterSize
     rules.receive(self, "sync")
     this.#receiveTable(members, query !== undefined || joining.isIsolated)

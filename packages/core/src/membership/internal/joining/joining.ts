@@ -11,7 +11,9 @@
  * formed separately.
  *
  * With the default `reconnectInterval` of 30 s, the first attempts are 1 s apart, and the delay then grows. After 2
- * minutes (4 intervals) the address counts as "old", and the whole cluster contacts it about once per 30 s.
+ * minutes (4 intervals) the address counts as "old", and the whole cluster contacts it about once per 30 s. A node
+ * skips an attempt while its previous one at that address is still open. The peer may only be busy, and each attempt
+ * costs it a handshake.
  */
 import { type Address, isNumeric } from "../../../Address.ts"
 import type { Recipient } from "../../../node/directory.ts"
@@ -89,7 +91,9 @@ export class Joining {
   readonly #seeds: Seeds
   /** Peers from before a restart. */
   readonly #formerPeers: ReadonlyArray<Address>
-  readonly #contact: (to: Address, query: SeedQuery | undefined) => void
+  readonly #exchangeTables: (to: Address, query: SeedQuery | undefined) => void
+  /** The addresses that this node has contacted, and whose result is still pending. */
+  readonly #pending = new Set<Address>()
   #retryDelay = firstRetry
   /** Whether all seeds have failed and a retry is scheduled. */
   #isRetrying = false
@@ -132,7 +136,7 @@ export class Joining {
     this.#seeds = new Seeds(options.seeds, address, settings.reconnectInterval, now)
     this.#formerPeers = options.formerPeers.slice(0, maxFormerPeers).map((peer) => peer.address)
       .filter((address) => !this.#seeds.all.includes(address))
-    this.#contact = options.contact
+    this.#exchangeTables = options.contact
   }
 
   /** Whether the node has seeds, but has never received an answer from another node. */
@@ -157,6 +161,16 @@ export class Joining {
     if (known === undefined) return "Anyone"
     // This is the third case. A request can name only one kind of recipient, so choose at random for each attempt.
     return this.#state.draw(2) === 0 ? "Seed" : undefined
+  }
+
+  /**
+   * Exchanges member tables with the node at an address. Without a query, it does nothing if an earlier attempt at that
+   * address is still open. A join is never skipped, because it needs a result for each of its seeds.
+   */
+  contact(to: Address, query: SeedQuery | undefined): void {
+    if (query === undefined && this.#pending.has(to)) return
+    this.#pending.add(to)
+    this.#exchangeTables(to, query)
   }
 
   start(): void {
@@ -215,7 +229,7 @@ export class Joining {
     const next = query.rest.pop()
     if (next !== undefined) {
       query.open++
-      this.#contact(next, query)
+      this.contact(next, query)
     } else if (query.open === 0) this.#exhausted(query)
   }
 
@@ -264,7 +278,7 @@ export class Joining {
     this.#nextOldAt = now + settings.reconnectInterval
     const share = Math.min(clusterSize === 1 ? maxContacts : 1, old.length / this.#others)
     const count = Math.floor(share) + (random.nextDoubleUnsafe() < share % 1 ? 1 : 0)
-    for (const address of this.#state.shuffle(old).slice(0, count)) this.#contact(address, undefined)
+    for (const address of this.#state.shuffle(old).slice(0, count)) this.contact(address, undefined)
   }
 
   get #others(): number {
@@ -291,7 +305,7 @@ export class Joining {
       this.#missing.get(address)!.nextAt = now + delay
       if (random.nextDoubleUnsafe() * this.#others >= 1) continue
       contacts++
-      this.#contact(address, undefined)
+      this.contact(address, undefined)
     }
     return old
   }
@@ -373,10 +387,12 @@ export class Joining {
     const { clusterSize, context } = this.#state
     if (advertised === context.address) {
       return this.failed(
+        to,
         `it advertises ${advertised}, which is this node's own address: give each node an address that all others reach`,
         query
       )
     }
+    this.#pending.delete(to)
     this.#hasMet = true
     this.#seeds.reached(to, advertised)
     this.#logReturn(to)
@@ -401,13 +417,15 @@ export class Joining {
 
   /** Called when a request to an address has reached this node itself. */
   answeredByItself(to: Address, query: SeedQuery | undefined): void {
+    this.#pending.delete(to)
     this.#seeds.reached(to, this.#state.context.address)
     if (query === undefined) return
     query.open--
     this.#contactNext(query)
   }
 
-  failed(problem: string, query: SeedQuery | undefined): void {
+  failed(to: Address, problem: string, query: SeedQuery | undefined): void {
+    this.#pending.delete(to)
     if (query === undefined) return
     query.open--
     query.problem = problem

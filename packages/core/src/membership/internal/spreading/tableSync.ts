@@ -237,14 +237,14 @@ export class TableSync {
     if (problem !== undefined || response?._tag !== "SyncResponse") {
       context.count(MembershipMetrics.syncs, { reason: "failed" })
       context.log("Debug", `the ${reason} sync with ${to} failed: ${problem}`)
-      return joining.failed(problem!, query)
+      return joining.failed(to, problem!, query)
     }
     const mismatch = rules.clock.mismatch(
       ownUpdate(response)?.incarnation,
       response.clock,
       state.self.state.incarnation
     )
-    if (mismatch !== undefined) return joining.failed(mismatch, query)
+    if (mismatch !== undefined) return joining.failed(to, mismatch, query)
     const sizeBefore = state.clusterSize
     for (const update of response.updates ?? []) rules.receive(update, "sync")
     // If this node has just joined a large cluster, do not gossip the table that it has received, because the other

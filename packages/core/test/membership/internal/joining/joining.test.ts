@@ -43,6 +43,12 @@ const contacts = (node: SwimNode, seconds: number) => {
 }
 
 describe("joining", () => {
+  it("does not contact a seed again while an attempt is still open", () => {
+    const node = make([addressOf(1)])
+    node.advance(8000)
+    assert.strictEqual(node.takeRequests().length, 1)
+  })
+
   it("contacts the addresses of a host name, three at a time, until one of them answers", () => {
     const node = make()
     const join = node.join(service)
