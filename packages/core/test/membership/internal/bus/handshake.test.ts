@@ -51,7 +51,10 @@ describe("MEET", () => {
     const met = meet(stays, 9)!
     assert.include(met.members!.map((update) => `${update._tag} ${update.id}`), "Suspect n3")
 
-    const node = new BusNode({ index: 9, seeds: [addressOf(5)], peers: 2 })
+    const node = new BusNode({ index: 9, seeds: [addressOf(5)] })
+    node.know(1)
+    node.know(2)
+    node.answer(node.requests[0]!, undefined, "no answer")
     node.join(addressOf(1))
     const exchange = node.requests.at(-1)!
     const known = pongOf(1)
