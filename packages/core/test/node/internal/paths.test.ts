@@ -14,6 +14,8 @@ class Network {
   mtu = maxSize
   /** The address from which the peer sends its acks. */
   source = peer
+  /** The time from a probe to its ack, in milliseconds. */
+  delay = 0
   readonly probes: Array<number> = []
   readonly context = new Harness({ address: here })
   readonly paths = new Paths(this.context, { maxDatagramSize: maxSize, nameOf: (at) => at === peer ? at : undefined })
@@ -37,7 +39,10 @@ class Network {
         const size = assemble(0, [encodeMessage(message)]).length
         this.probes.push(size)
         assert(message._tag === "PathProbe")
-        if (size <= this.mtu) paths.receive(this.source, { _tag: "PathAck", sender: peer, nonce: message.nonce })
+        if (size > this.mtu) continue
+        const acknowledge = () => paths.receive(this.source, { _tag: "PathAck", sender: peer, nonce: message.nonce })
+        if (this.delay === 0) acknowledge()
+        else context.setTimer(this.delay, acknowledge)
       }
     }
   }
@@ -113,6 +118,38 @@ describe("Paths", () => {
     assert.strictEqual(network.paths.limit(peer), Infinity)
     assert.deepStrictEqual(network.logs, [])
   })
+
+  it("keeps using datagrams once it has seen that acks are only late", () => {
+    const network = new Network()
+    network.delay = 5000
+    network.silence()
+    network.advance(5000)
+    network.silence()
+    assert.strictEqual(network.paths.limit(peer), Infinity)
+  })
+
+  it("does not log a warning about a firewall if a late ack arrives during the next check", () => {
+    const network = new Network()
+    network.delay = 2500
+    network.silence()
+    network.bypass()
+    network.advance(10_000)
+    assert.strictEqual(network.paths.limit(peer), Infinity)
+    assert.deepStrictEqual(network.logs, [])
+  })
+
+  for (const [pause, checkTime] of [[0, 10_000], [60_000, 1500]] as const) {
+    it(`uses connections after a check of ${checkTime} ms if datagrams stop ${pause} ms after a late ack`, () => {
+      const network = new Network()
+      network.delay = 2000
+      network.silence()
+      network.advance(2000 + pause)
+      network.mtu = 0
+      network.silence()
+      network.advance(checkTime - 1500)
+      assert.strictEqual(network.paths.limit(peer), 0)
+    })
+  }
 
   it("uses datagrams again as soon as a peer that was unreachable sends one", () => {
     const network = new Network()

@@ -22,6 +22,11 @@
  * first checks the smallest size. If that check failed, the limit would become 0. Here it succeeds, so the node checks
  * 1400 bytes, which fails. It then tries 25% less, and so arrives at a limit of 1050.
  *
+ * An ack can also be merely late, because this node or the peer lacks CPU time. Connections would not help then, and
+ * their handshakes would make both nodes slower still. So if an ack arrives later than a check normally waits, the node
+ * becomes "patient" for a minute: its checks then wait 10 s instead of 1.5 s. This applies to all paths, because the
+ * slow node may be this one.
+ *
  * A loss can also go unnoticed, because not every message has an answer. So the node occasionally adds a `PathProbe` to
  * a large datagram that it sends anyway. Apart from that, a path that works causes no traffic.
  *
@@ -54,10 +59,13 @@ const attempts = [150, 300, 450, 600]
 /** The duration of a failed check, which is the sum of `attempts`. */
 const checkTime = 1500
 
+/** The delays of a check while the node is patient. Their sum is 10 s. */
+const patientAttempts = [...attempts, 1500, 3000, 4000]
+
 /** If any datagram reaches a peer, the node assumes that datagrams up to this size also reach that peer. */
 const safeSize = 256
 
-/** How long the result of a successful check stays valid. */
+/** How long the result of a successful check stays valid, and how long the node stays patient after a late ack. */
 const validity = 60_000
 
 /**
@@ -100,6 +108,7 @@ interface Check {
   readonly nonce: number
   /** The size of the probes. 0 stands for the smallest possible one. */
   readonly size: number
+  readonly startedAt: number
   attempts: number
 }
 
@@ -117,6 +126,8 @@ class Path {
   lost: number | undefined
   /** The last check of this path. */
   check: Check | undefined
+  /** The check before `check`. Its ack can still arrive, and then shows that acks are late. */
+  previousCheck: Check | undefined
   isChecking = false
   /** A size that may get lost, or 0. The node checks this size after the check of the smallest size has succeeded. */
   next = 0
@@ -150,8 +161,11 @@ export class Paths {
   /** The maximum datagram size that the transport allows. */
   readonly #maxSize: number
   readonly #nameOf: (address: Address) => string | undefined
-  readonly #paths = new RecentMap<Address, Path>(maxPaths, (path) => this.#forgetCheck(path))
-  /** Maps the nonce of each check to the path that is being checked. */
+  readonly #paths = new RecentMap<Address, Path>(maxPaths, (path) => {
+    this.#forget(path.check)
+    this.#forget(path.previousCheck)
+  })
+  /** Maps the nonces of the last two checks of each path to that path. */
   readonly #checks = new Map<number, Path>()
   /** The peers that have not answered a protocol's probe yet, the oldest probe first. */
   readonly #questions = new Map<Address, Question>()
@@ -159,6 +173,8 @@ export class Paths {
   readonly #connected = new RecentMap<Address, true>(maxConnected)
   /** Until this time the node checks each path that it uses, because datagrams were lost on one of them. */
   #cautiousUntil = -Infinity
+  /** Until this time the checks use `patientAttempts`, because an ack has taken longer than `checkTime`. */
+  #patientUntil = -Infinity
   #sizeProbeAt = -Infinity
 
   /** @param options.nameOf returns the name of the live member at an address */
@@ -200,7 +216,7 @@ export class Paths {
     return path
   }
 
-  #forgetCheck({ check }: Path): void {
+  #forget(check: Check | undefined): void {
     if (check !== undefined) this.#checks.delete(check.nonce)
   }
 
@@ -400,9 +416,10 @@ export class Paths {
   }
 
   #newCheck(path: Path, size: number): Check {
-    this.#forgetCheck(path)
+    this.#forget(path.previousCheck)
+    path.previousCheck = path.check
     path.isChecking = true
-    path.check = { nonce: this.#nonce(), size, attempts: 0 }
+    path.check = { nonce: this.#nonce(), size, startedAt: this.#context.now, attempts: 0 }
     this.#checks.set(path.check.nonce, path)
     return path.check
   }
@@ -428,9 +445,10 @@ export class Paths {
   #awaitAck(path: Path): void {
     const check = path.check!
     const attempt = ++check.attempts
-    this.#context.setTimer(attempts[attempt - 1]!, () => {
+    this.#context.setTimer(patientAttempts[attempt - 1]!, () => {
       if (!path.isChecking || path.check !== check || check.attempts !== attempt) return
-      if (attempt < attempts.length) return this.#attempt(path)
+      const delays = this.#context.now < this.#patientUntil ? patientAttempts : attempts
+      if (attempt < delays.length) return this.#attempt(path)
       path.isChecking = false
       this.#failed(path, check.size)
     })
@@ -490,13 +508,18 @@ export class Paths {
     }
     // ignore the answer if a different node now has this address
     if (sender !== path.to) return
+    const { now } = this.#context
+    const check = nonce === path.check!.nonce ? path.check! : path.previousCheck!
+    if (now - check.startedAt > checkTime) this.#patientUntil = now + validity
+    // An ack for the previous check does not end the current one, which may test another size.
+    if (check !== path.check) return
     // Record the source of the ack as the peer's source, unless a live member has that address, or the node already
     // reaches the peer through a detour. These two exceptions protect addresses that work: the nonce proves only that
     // the ack answers the probe, and its source address can still be forged.
     const isFree = this.#nameOf(source) === undefined && this.senders.route(sender) === sender
     if (isFree && source !== sender && this.senders.advertised(source) !== sender) this.senders.learn(sender, source)
     this.senders.heard(sender)
-    this.#succeeded(path, path.check!.size)
+    this.#succeeded(path, check.size)
   }
 
   #arrived(path: Path, size: number): void {
