@@ -371,7 +371,7 @@ export const join = (node: string, options?: Period): Fault => ({ _tag: "Join", 
 
 /**
  * Pauses the process of a node, as a long garbage collection does. The node handles no timers or messages until the
- * pause ends.
+ * pause ends. It then reads the datagrams that have arrived meanwhile.
  *
  * @category constructors
  * @since 0.1.0

@@ -604,7 +604,7 @@ const makeStart = <R, E>(
     const socket = yield* Scope.make()
     const scope = yield* Scope.make()
     const notStarted = (cause: unknown) => new SimulationError({ reason: new NotStarted({ name, cause }) })
-    const transport = yield* Effect.mapError(
+    const opened = yield* Effect.mapError(
       Scope.provide(network.open({ address: node.machine, addresses: node.info.addresses }), socket),
       notStarted
     )
@@ -612,6 +612,16 @@ const makeStart = <R, E>(
     // After a crash, the simulation still runs the finalizers of the process, but a real process would be gone. So
     // their defects and warnings do not count.
     const isAlive = () => socket.state._tag !== "Closed"
+    // Hold datagrams back during a pause. Otherwise the encryption would check their age on arrival, although a real
+    // process can do so only after the pause.
+    const transport: Transport["Service"] = {
+      ...opened,
+      listen: (receive, onRefusal) =>
+        opened.listen((from, payload) =>
+          node.time.deliver(() => {
+            if (isAlive()) receive(from, payload)
+          }), onRefusal)
+    }
     const reportDefect = shared.reporterOf(name)
     const loggers = yield* Logger.CurrentLoggers
     const environment = Context.make(Clock.Clock, node.time as Clock.Clock).pipe(

@@ -6,6 +6,7 @@
  *   fast or too slow.
  * - The node is paused, so none of its timers and tasks run. After the pause, the timers that have expired run first,
  *   and then the other tasks, such as those that handle received messages. A real event loop does the same.
+ *   Datagrams wait unread during the pause, as they do in a real socket.
  * - The processor is slow. Each step of a fiber (one operation of the Effect runtime) then costs virtual time. For
  *   example, at 0.1 ms per step, a task with 50 steps delays the node's next task by 5 ms.
  */
@@ -18,6 +19,9 @@ import type { Timing } from "./timing.ts"
 
 type Resume = (effect: Effect.Effect<void>) => void
 
+/** Maximum number of datagrams that wait for a paused node. Further ones are lost, as at a full socket. */
+const maxUnread = 65_536
+
 export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
   readonly executionMode: Scheduler.Scheduler["executionMode"]
   isPaused = false
@@ -26,6 +30,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
   private dispatcher: Dispatcher | undefined
   private timers: Array<Resume> = []
   private tasks: Array<() => void> = []
+  private readonly unread: Array<() => void> = []
   // The node's time in milliseconds is `localStart + (now - trueStart) * rate`. `trueStart` is the simulation's time at
   // the last change of `rate`, and `localStart` is the node's time at that moment.
   private rate = 1
@@ -63,7 +68,14 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     // function that ends the pause.
     for (const resume of this.timers.splice(0)) dispatcher.scheduleTask(() => resume(Effect.void), 0)
     for (const task of this.tasks.splice(0)) dispatcher.scheduleTask(task, 0)
+    for (const read of this.unread.splice(0)) read()
     this.runNext()
+  }
+
+  /** Lets the node read a datagram: at once, or at the end of its pause. */
+  deliver(read: () => void): void {
+    if (!this.isPaused) read()
+    else if (this.unread.length < maxUnread) this.unread.push(read)
   }
 
   /** Changes the wall clock by `by` milliseconds. */
