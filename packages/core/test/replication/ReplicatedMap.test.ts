@@ -342,6 +342,27 @@ describe("ReplicatedMap", () => {
       }
     )
 
+    it.each([2, 3])("a write right after a pause replaces a write from during the pause, among %i nodes", (nodes) => {
+      Simulation.runUnsafe({ nodes, seed: 1, layer: maps }, (sim) =>
+        Effect.gen(function*() {
+          yield* agree(sim)
+          yield* sim.advance("5 seconds")
+          const pause = yield* sim.inject(Fault.pause("n1"))
+          yield* sim.advance("40 seconds")
+          yield* set(sim, "n0", 1)
+          yield* sim.advance("5 seconds")
+          // The partition keeps new messages away, so that n1 finds only the old ones in its socket.
+          const partition = yield* sim.partition(["n1"])
+          yield* pause.end
+          yield* sim.advance("100 millis")
+          yield* set(sim, "n1", 2)
+          const skewAfterPause = yield* skew(sim, "n1")
+          yield* partition.heal
+          yield* sim.advance("15 seconds")
+          assert.deepStrictEqual([yield* converge(sim), skewAfterPause], [{ 1: 2 }, 0])
+        }))
+    })
+
     it("keeps the order of writes during a partition", () => {
       for (const isSetRight of [false, true]) {
         Simulation.runUnsafe({ nodes: 4, layer: maps }, (sim) =>

@@ -218,7 +218,7 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   struct(
     "ReplicaSummary",
     { collections: bytes(of([0, 24, 240])), clock: incarnation },
-    { tentative: yes }
+    { tentative: yes, echo: incarnation }
   ),
   struct(
     "SessionOpen",

@@ -61,7 +61,12 @@ export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
   /** Unix time in milliseconds by the sender's wall clock. */
   clock: Incarnation.pipe(fieldId(3)),
   /** Whether the sender's clock is tentative, which means that no other clock has confirmed its time. */
-  tentative: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4))
+  tentative: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4)),
+  /**
+   * The `clock` of the summary that this one answers, if the two clocks differ. It shows the receiver how old the answer
+   * is at most.
+   */
+  echo: Schema.optionalKey(Incarnation).pipe(fieldId(5))
 })
 
 /** Opens a session, in which two nodes compare a collection. */

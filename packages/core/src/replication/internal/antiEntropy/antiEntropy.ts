@@ -153,10 +153,11 @@ export class AntiEntropy {
   }
 
   /** Compares the summary from a peer with this node's collections, and opens sessions for those that differ. */
-  receive({ clock, collections, tentative = false }: Summary, peer: Member): void {
+  receive({ clock, collections, echo, tentative = false }: Summary, peer: Member): void {
     const { clock: { members: clocks }, now } = this.#context
     const isClockDifferent = Math.abs(clock - now - clocks.own) > clocks.tolerance
-    clocks.receive(peer.id, clock - now, tentative)
+    const isPromptAnswer = echo !== undefined && Math.abs(clocks.own + now - echo) <= clocks.tolerance
+    if (isPromptAnswer || !clocks.mayBeLate(clock - now)) clocks.receive(peer.id, clock - now, tentative)
     const byHash = new Map([...this.#collections.values()].map((collection) => [collection.nameHash, collection]))
     const offered: Array<Uint8Array> = []
     for (let at = 0; at + summarySize <= collections.length; at += summarySize) {
@@ -186,7 +187,9 @@ export class AntiEntropy {
     // Also answer if the peer's clock differs from this node's, or if no other clock has confirmed it yet
     // (`tentative`). The answer contains this node's time, with which the peer can check its clock.
     const needsClock = collections.length > 0 && (isClockDifferent || tentative)
-    if (offered.length > 0 || needsClock) this.#context.node.send(peer.address, this.#summary(offered))
+    if (offered.length === 0 && !needsClock) return
+    const answer = this.#summary(offered)
+    this.#context.node.send(peer.address, isClockDifferent ? { ...answer, echo: clock } : answer)
   }
 
   /**

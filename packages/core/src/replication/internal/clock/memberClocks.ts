@@ -16,6 +16,11 @@
  * If the clocks that count are split evenly between two times, the nodes use the later time. Clocks are more often
  * behind than ahead, because many computers boot without the correct time.
  *
+ * A message that is read late looks like a clock that is behind. For example, a process that was frozen for 45 s finds
+ * summaries in its socket whose times are 45 s old. If it followed these times, its next write would lose against writes
+ * that were made before it. So a time that is too far behind counts only in a prompt answer to one of the node's own
+ * summaries. A member sends such an answer whenever the two clocks differ.
+ *
  * This module stores each clock as an offset from this node's monotonic clock, in milliseconds.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -86,6 +91,14 @@ export class MemberClocks {
    */
   get ahead(): number {
     return this.#own - (this.latest === this.#own ? this.earliest : this.latest)
+  }
+
+  /**
+   * Returns whether a member's clock seems to be so far behind that it could change the time of this node. The same
+   * happens if the clock is correct, and its message is late.
+   */
+  mayBeLate(clock: number): boolean {
+    return clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
   }
 
   /** Records the clock of a member. */
