@@ -36,7 +36,7 @@ const open = Effect.fnUntraced(function*(options: Partial<TlsTransport.Options> 
   const transport = yield* TlsTransport.make(optionsWith(options))
   const received: Array<number> = []
   const refusals: Array<string> = []
-  yield* transport.listen((_, payload) => received.push(...payload), (_, text) => refusals.push(text))
+  yield* transport.listen((_, payload) => received.push(...payload), (_, text = "") => refusals.push(text))
   yield* transport.accept(echo)
   return { ...peer(transport), received, refusals }
 })

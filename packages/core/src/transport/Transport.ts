@@ -37,7 +37,7 @@ export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
 
 /**
  * Called when the transport has refused a datagram or a connection. A node counts `reason` in `gossip_drops`, and logs
- * `text` at most once per minute for each reason.
+ * `text` at most once per minute for each reason. Without a `text`, the node only counts the refusal.
  *
  * If the bytes may come from a port scan, pass their source address as `unsureFrom`. The node then logs `text` only if
  * a member has this address.
@@ -45,7 +45,7 @@ export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
  * @category models
  * @since 0.1.0
  */
-export type RefusalReceiver = (reason: string, text: string, unsureFrom?: Address) => void
+export type RefusalReceiver = (reason: string, text: string | undefined, unsureFrom?: Address) => void
 
 /**
  * An open connection: a reliable, ordered stream of bytes in both directions, as Effect's `Socket`.

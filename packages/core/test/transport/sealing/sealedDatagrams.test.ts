@@ -99,6 +99,32 @@ describe("a receiver of sealed datagrams", () => {
     assert.deepStrictEqual([server.numbers(), server.refusals], [[1], ["StaleClock", "Replay"]])
   })
 
+  for (const isKnown of [false, true]) {
+    test(`logs no warning if it reads datagrams of a ${isKnown ? "known" : "new"} peer 45 s late`, function*() {
+      const { inject, send, server, wire } = yield* makePair()
+      if (isKnown) send(1)
+      wire.isCut = true
+      const unread = Array.from({ length: 1030 }, () => send(2))
+      yield* Effect.sleep("45 seconds")
+      for (const datagram of unread) inject(datagram)
+      wire.isCut = false
+      yield* Effect.sleep("1 second")
+      inject(unread[0]!)
+      assert.notInclude(server.numbers(), 2)
+      assert.deepStrictEqual(server.warnings, [])
+    })
+  }
+
+  test("warns of a replay, and not of the clocks, if a copy arrives after 45 s", function*() {
+    const { inject, send, server, wire } = yield* makePair()
+    const recorded = send(1)
+    yield* Effect.sleep("45 seconds")
+    wire.isCut = true
+    inject(recorded)
+    assert.deepStrictEqual([server.numbers(), server.refusals], [[1], ["Replay"]])
+    assert.include(server.warnings[0], "replays recorded traffic")
+  })
+
   for (const isCut of [false, true]) {
     test(`refuses a recording from before its restart if the sender is ${isCut ? "silent" : "present"}`, function*() {
       const { inject, send, startServer, wire } = yield* makePair()

@@ -59,7 +59,7 @@ export const seal = Effect.fnUntraced(function*(inner: Transport["Service"], key
   const warnings: Array<string> = []
   yield* transport.listen((_, payload) => received.push(payload), (reason, text) => {
     refusals.push(reason)
-    warnings.push(text)
+    if (text !== undefined) warnings.push(text)
   })
   const setKeys = (...next: ReadonlyArray<string>) => {
     keys = next.join("\n")

@@ -14,6 +14,11 @@ export class ReplayWindow {
   /** The accepted timestamps above the low watermark, in ascending order. */
   readonly #seen: Array<number> = []
 
+  /** Returns whether the window refuses a timestamp, because it has accepted it before, or many later ones. */
+  refuses(timestamp: number): boolean {
+    return timestamp <= this.#lowWatermark || this.#seen.includes(timestamp)
+  }
+
   /** Records a timestamp, and returns whether it is new. */
   accept(timestamp: number): boolean {
     const seen = this.#seen

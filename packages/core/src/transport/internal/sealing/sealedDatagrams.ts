@@ -11,6 +11,9 @@
  *                            <-   challenge, with a random cookie
  *   proof, with that cookie  ->   checks the queued datagrams again, and delivers or drops them
  * ```
+ *
+ * A process that was frozen finds old datagrams in its socket. It refuses and counts those that are more than 30 s old.
+ * But it logs no warning, because they show neither a wrong clock nor a replay (see `StaleCause`).
  */
 import * as Effect from "effect/Effect"
 import type { Address } from "../../../Address.ts"
@@ -18,8 +21,8 @@ import { magic } from "../../../internal/formatVersion.ts"
 import { TooLarge } from "../../errors.ts"
 import type { DatagramReceiver, Transport } from "../../Transport.ts"
 import { describeKey, keyIdSize } from "./clusterKeys.ts"
-import { refuse, type Sealing } from "./sealing.ts"
-import { cookieSize, type Opened, overhead, type Session, type Sessions } from "./sessions.ts"
+import { refuse, refuseQuietly, type Sealing } from "./sealing.ts"
+import { cookieSize, type Opened, overhead, type Session, type Sessions, type StaleCause } from "./sessions.ts"
 
 /** Maximum number of datagrams that wait for the answer to a challenge. */
 const maxWaiting = 1024
@@ -32,24 +35,34 @@ const controlSize = 1 + cookieSize
 /** Marks a refusal as a possible port scan. A datagram that no key can decrypt may not come from a node at all. */
 const possibleScan = { mayBeScan: true }
 
+/** A datagram that waits for the answer to a challenge. */
+interface Waiting {
+  readonly from: Address
+  readonly opened: Opened
+  /** Why its timestamp is wrong by more than 30 s. Undefined if the timestamp is not. */
+  readonly staleCause: StaleCause | undefined
+}
+
 export const make = (
   sealing: Sealing,
   sessions: Sessions
 ): Pick<Transport["Service"], "maxDatagramSize" | "send" | "listen"> => {
   const { inner, keys, mode } = sealing
   const limit = inner.maxDatagramSize - overhead
-  let waiting: Array<{ readonly from: Address; readonly opened: Opened; readonly isStale: boolean }> = []
+  let waiting: Array<Waiting> = []
 
   const sendControl = (to: Address, { key }: Session, type: number, cookie: Uint8Array): void => {
     inner.send(to, sessions.seal(key, "control", Uint8Array.of(type, ...cookie)))
   }
 
-  const challenge = (from: Address, opened: Opened, isStale: boolean): void => {
-    if (waiting.push({ from, opened, isStale }) > maxWaiting) {
+  const challenge = (from: Address, opened: Opened, staleCause?: StaleCause): void => {
+    if (waiting.push({ from, opened, staleCause }) > maxWaiting) {
       // The queue is full. Prefer to drop a datagram whose timestamp is wrong by more than 30 s, because an attacker
       // can replay any number of those.
-      const [dropped] = waiting.splice(Math.max(0, waiting.findIndex(({ isStale }) => isStale)), 1)
-      refuse(sealing, "Unproven", dropped!.from)
+      const firstStale = waiting.findIndex(({ staleCause }) => staleCause !== undefined)
+      const dropped = waiting.splice(Math.max(0, firstStale), 1)[0]!
+      if (dropped.staleCause === "Delay") refuseQuietly(sealing, "Unproven")
+      else refuse(sealing, "Unproven", dropped.from)
     }
     // Send no challenge that is larger than the received datagram. The source address can be forged, so an attacker
     // could otherwise use this node to amplify traffic.
@@ -58,12 +71,17 @@ export const make = (
     if (cookie !== undefined) sendControl(from, opened.session, controls.challenge, cookie)
   }
 
-  const deliverWaiting = (session: Session, receive: DatagramReceiver): void => {
+  const deliverWaiting = (proof: Opened, receive: DatagramReceiver): void => {
+    const { session } = proof
     const proven = waiting.filter(({ opened }) => opened.session === session)
     waiting = waiting.filter(({ opened }) => opened.session !== session)
-    for (const { from, isStale, opened } of proven) {
+    // A datagram that seemed to be delayed has caused no warning so far. The proof shows whether a clock is wrong.
+    const delayed = proven.find(({ staleCause }) => staleCause === "Delay")
+    if (delayed !== undefined && sessions.provesWrongClock(proof)) refuse(sealing, "StaleClock", delayed.from)
+    for (const { from, opened, staleCause } of proven) {
       if (sessions.admit(opened) === "Fresh") receive(from, opened.plaintext)
-      else if (isStale || !sessions.isLate(opened)) refuse(sealing, "Replay", from)
+      else if (!sessions.isLate(opened)) refuse(sealing, "Replay", from)
+      else if (staleCause !== undefined) refuseQuietly(sealing, "Replay")
     }
   }
 
@@ -74,7 +92,7 @@ export const make = (
     // Answer a challenge without checking whether it is a replay. That check could need a challenge of its own, and two
     // nodes that have just started would each wait for the other's proof.
     if (plaintext[0] === controls.challenge) sendControl(from, session, controls.proof, cookie)
-    if (plaintext[0] === controls.proof && sessions.prove(opened, cookie)) deliverWaiting(session, receive)
+    if (plaintext[0] === controls.proof && sessions.prove(opened, cookie)) deliverWaiting(opened, receive)
   }
 
   const receiver = (receive: DatagramReceiver): DatagramReceiver => (from, datagram) => {
@@ -92,8 +110,12 @@ export const make = (
     if (opened.purpose === "control") return receiveControl(from, opened, receive)
     const freshness = sessions.admit(opened)
     if (freshness === "Fresh") return receive(from, opened.plaintext)
-    if (freshness !== "Unproven") refuse(sealing, freshness, from)
-    if (freshness !== "Replay") challenge(from, opened, freshness === "StaleClock")
+    if (freshness === "Replay") return refuse(sealing, "Replay", from)
+    if (freshness === "Unproven") return challenge(from, opened)
+    const cause = sessions.causeOfStale(opened)
+    if (cause === "Delay") refuseQuietly(sealing, "StaleClock")
+    else refuse(sealing, cause === "Copy" ? "Replay" : "StaleClock", from)
+    challenge(from, opened, cause)
   }
 
   return {

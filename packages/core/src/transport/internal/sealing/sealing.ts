@@ -35,7 +35,8 @@ const explanations = {
   Replay: "the message is a duplicate, or was sent before this process started. " +
     "If this happens often, somebody replays recorded traffic",
   Unproven: "the sender has not answered a challenge. Check that datagrams pass in both directions",
-  SlowHandshake: "the peer has not finished its handshake in time. If this happens often, look for an attacker",
+  SlowHandshake: "the peer has not finished its handshake in time. " +
+    "If this happens often, look for packet loss, a lack of CPU time, or a flood of connections",
   ForeignVersion: "the peer uses a version of the sealing format other than 1. Upgrade this node"
 }
 
@@ -51,4 +52,9 @@ export const refuse = (
 ): undefined => {
   const source = detail === undefined ? from : `${from} (${detail})`
   sealing.onRefusal?.(reason, `refused traffic from ${source}: ${explanations[reason]}`, mayBeScan ? from : undefined)
+}
+
+/** Counts a refused datagram without a warning, because the datagram may only have been late. */
+export const refuseQuietly = (sealing: Sealing, reason: keyof typeof explanations): void => {
+  sealing.onRefusal?.(reason, undefined)
 }

@@ -100,6 +100,16 @@ export interface Opened {
  */
 export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
 
+/**
+ * The likely reason why an envelope is `StaleClock`. It decides only what the node reports, and never what it accepts.
+ *
+ * - `Copy`: the node has had this envelope or much later ones before, or the envelope is older than this process.
+ * - `Clock`: a delay cannot explain the timestamp, because it is in the future, or before the start of this process.
+ * - `Delay`: the envelope may only have waited, for example in the socket of a frozen process. The sender's clock may
+ *   also be behind, which only a proof can show.
+ */
+export type StaleCause = "Copy" | "Clock" | "Delay"
+
 export class Sessions {
   readonly #cipher: Cipher["Service"]
   readonly #clock: Clock
@@ -240,10 +250,24 @@ export class Sessions {
     return timestamp >= session.notBefore && session.window.accept(timestamp) ? "Fresh" : "Replay"
   }
 
+  /** Explains an envelope for which `admit` has just returned `StaleClock`. */
+  causeOfStale({ session: { offset, window }, timestamp }: Opened): StaleCause {
+    if (window.refuses(timestamp)) return "Copy"
+    const wallClock = this.#wallClock()
+    const sealedAt = timestamp - (offset ?? wallClock - this.#now())
+    if (sealedAt < this.#completeSince) return offset === undefined ? "Clock" : "Copy"
+    return timestamp - wallClock > tolerance ? "Clock" : "Delay"
+  }
+
+  /** Returns whether a proof that `prove` has just accepted shows that the two wall clocks differ by more than 30 s. */
+  provesWrongClock({ timestamp }: Opened): boolean {
+    return Math.abs(timestamp - this.#wallClock()) > tolerance
+  }
+
   /**
    * Takes an envelope that has waited for a proof, and that `admit` has then refused. Returns whether the reason is
-   * only that the proof took long to arrive. Such an envelope seems to have been sent after this process started, so
-   * the caller does not report it as a replay.
+   * only that the envelope or the proof took long to arrive. Such an envelope seems to have been sent after this process
+   * started, so the caller does not warn of a replay.
    */
   isLate({ session: { notBefore, offset }, timestamp }: Opened): boolean {
     if (offset === undefined || timestamp - offset < this.#completeSince) return false
