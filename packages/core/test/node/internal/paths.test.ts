@@ -12,6 +12,8 @@ const maxSize = 1400
 /** A network that loses datagrams above `mtu` bytes. */
 class Network {
   mtu = maxSize
+  /** Decides whether a probe that fits is lost nevertheless. */
+  loses = (): boolean => false
   /** The address from which the peer sends its acks. */
   source = peer
   /** The time from a probe to its ack, in milliseconds. */
@@ -39,7 +41,7 @@ class Network {
         const size = assemble(0, [encodeMessage(message)]).length
         this.probes.push(size)
         assert(message._tag === "PathProbe")
-        if (size > this.mtu) continue
+        if (size > this.mtu || this.loses()) continue
         const acknowledge = () => paths.receive(this.source, { _tag: "PathAck", sender: peer, nonce: message.nonce })
         if (this.delay === 0) acknowledge()
         else context.setTimer(this.delay, acknowledge)
@@ -174,6 +176,41 @@ describe("Paths", () => {
     assert.isAtLeast(limit, 500 * 3 / 4)
     assert.strictEqual(network.logs.length, 1)
     assert.include(network.logs[0], "MTU")
+  })
+
+  it("does not blame the MTU for an outage, whenever it begins and ends", () => {
+    for (let millis = 500; millis <= 6000; millis += 500) {
+      for (const returnsAfter of [100, 1000, Infinity]) {
+        const network = new Network()
+        const endsAt = network.now + millis
+        network.loses = () => network.now < endsAt || network.now > endsAt + returnsAfter
+        network.paths.probeFor(peer, 300)
+        network.advance(20_000)
+        assert.deepStrictEqual(network.logs, [])
+      }
+    }
+  })
+
+  describe("if 40% of the datagrams get lost in each direction", () => {
+    const sendLargeMessages = (mtu: number, seconds: number) => {
+      const network = new Network()
+      network.mtu = mtu
+      network.loses = () => network.context.random.nextDoubleUnsafe() > 0.6 * 0.6
+      for (let second = 0; second < seconds; second += 2) {
+        if (network.paths.limit(peer) < 1000) network.bypass()
+        else network.paths.probeFor(peer, 1000)
+        network.silence()
+      }
+      return network.logs.join("\n")
+    }
+
+    it("blames neither a firewall nor the MTU", () => {
+      assert.strictEqual(sendLargeMessages(maxSize, 1000), "")
+    })
+
+    it("still reports a real size limit", () => {
+      assert.include(sendLargeMessages(500, 120), "MTU")
+    })
   })
 
   it("adds a probe to a large datagram from time to time", () => {

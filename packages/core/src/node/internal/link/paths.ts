@@ -27,6 +27,11 @@
  * becomes "patient" for a minute: its checks then wait 10 s instead of 1.5 s. This applies to all paths, because the
  * slow node may be this one.
  *
+ * Four lost probes are enough to switch to connections, but not to blame the network: at 40% packet loss, one check in
+ * six fails by chance. So the node warns only after a further, "thorough" check, which sends 30 more probes. If that
+ * check tests a large size, a small "control" probe follows each large one. Loss, delay and outages hit both sizes
+ * alike, so the node reports a size limit only if many control probes were acknowledged, and no large one.
+ *
  * A loss can also go unnoticed, because not every message has an answer. So the node occasionally adds a `PathProbe` to
  * a large datagram that it sends anyway. Apart from that, a path that works causes no traffic.
  *
@@ -61,6 +66,18 @@ const checkTime = 1500
 
 /** The delays of a check while the node is patient. Their sum is 10 s. */
 const patientAttempts = [...attempts, 1500, 3000, 4000]
+
+/**
+ * The number of additional probes in a thorough check, which are spread over `checkTime`. If 40% of the datagrams get
+ * lost in each direction, fewer than one in a million of these checks fail by chance.
+ */
+const thoroughProbes = 30
+
+/**
+ * The number of acknowledged control probes after which the node reports a size limit. If the size did not matter, the
+ * chance that 20 acks in a row belong to the small probes would be one in a million, at any rate of loss.
+ */
+const minControlAcks = 20
 
 /** If any datagram reaches a peer, the node assumes that datagrams up to this size also reach that peer. */
 const safeSize = 256
@@ -110,6 +127,8 @@ interface Check {
   readonly size: number
   readonly startedAt: number
   attempts: number
+  /** The nonce of the control probes. Only a thorough check of a large size has them. */
+  controlNonce?: number
 }
 
 class Path {
@@ -124,6 +143,8 @@ class Path {
   arrivedAt = -Infinity
   /** The size of the smallest datagram that was lost. Only defined while the node searches for the limit. */
   lost: number | undefined
+  /** Number of control probes that were acknowledged since the node has found the size limit. */
+  controlAcks = 0
   /** The last check of this path. */
   check: Check | undefined
   /** The check before `check`. Its ack can still arrive, and then shows that acks are late. */
@@ -218,6 +239,7 @@ export class Paths {
 
   #forget(check: Check | undefined): void {
     if (check !== undefined) this.#checks.delete(check.nonce)
+    if (check?.controlNonce !== undefined) this.#checks.delete(check.controlNonce)
   }
 
   // ---------------------------------------------------------------------------
@@ -411,8 +433,24 @@ export class Paths {
   }
 
   #start(path: Path, size: number): void {
-    this.#newCheck(path, size)
+    const check = this.#newCheck(path, size)
     this.#attempt(path)
+    // The check is thorough if its failure could lead to a warning.
+    const isFaultSuspected = path.limit === 0 ? path.isStreamed : path.limit <= size && path.lost === undefined
+    if (!isFaultSuspected || path.isReported) return
+    if (size > 0) {
+      check.controlNonce = this.#nonce()
+      this.#checks.set(check.controlNonce, path)
+    }
+    this.#probeThoroughly(path, check, thoroughProbes)
+  }
+
+  /** Sends `count` additional probes one after the other, unless the check ends before. */
+  #probeThoroughly(path: Path, check: Check, count: number): void {
+    if (count === 0 || !path.isChecking || path.check !== check) return
+    this.#sendProbe(path.to, check.nonce, check.size)
+    if (check.controlNonce !== undefined) this.#sendProbe(path.to, check.controlNonce, 0)
+    this.#context.setTimer(checkTime / thoroughProbes, () => this.#probeThoroughly(path, check, count - 1))
   }
 
   #newCheck(path: Path, size: number): Check {
@@ -434,12 +472,16 @@ export class Paths {
 
   #attempt(path: Path): void {
     const { nonce, size } = path.check!
+    this.#sendProbe(path.to, nonce, size)
+    this.#awaitAck(path)
+  }
+
+  #sendProbe(to: Address, nonce: number, size: number): void {
     const probe = this.#probe(nonce)
     // subtract 4 bytes: 3 for the header of the padding field, and 1 because the length of the message then needs a
     // second byte
     const padding = size === 0 ? 0 : size - headerSize - encodeMessage(probe).length - 4
-    this.#context.send(path.to, padding > 0 ? { ...probe, padding: new Uint8Array(padding) } : probe)
-    this.#awaitAck(path)
+    this.#context.send(to, padding > 0 ? { ...probe, padding: new Uint8Array(padding) } : probe)
   }
 
   #awaitAck(path: Path): void {
@@ -508,6 +550,10 @@ export class Paths {
     }
     // ignore the answer if a different node now has this address
     if (sender !== path.to) return
+    if (nonce === path.check!.controlNonce || nonce === path.previousCheck?.controlNonce) {
+      path.controlAcks++
+      return
+    }
     const { now } = this.#context
     const check = nonce === path.check!.nonce ? path.check! : path.previousCheck!
     if (now - check.startedAt > checkTime) this.#patientUntil = now + validity
@@ -553,6 +599,7 @@ export class Paths {
     const isKnown = path.limit <= size && path.lost === undefined
     if (isKnown) {
       this.#retryLater(path)
+      if (path.limit > 0 && path.controlAcks >= minControlAcks) this.#reportLimited(path)
       if (path.limit > 0) this.#start(path, 0)
       else if (path.isStreamed) this.#reportBlocked(path)
       return
@@ -580,16 +627,17 @@ export class Paths {
 
   /**
    * Continues the search for the size limit with a check that is 25% smaller than the smallest lost size. If that size
-   * is already known to arrive, ends the search, and sets the limit.
+   * is already known to arrive, ends the search, sets the limit, and checks the lost size again, this time thoroughly.
    */
   #search(path: Path): void {
     this.#cautiousUntil = this.#context.now + validity
-    const next = Math.floor(path.lost! * 3 / 4)
+    const lost = path.lost!
+    const next = Math.floor(lost * 3 / 4)
     if (next > Math.max(safeSize, path.arrived)) return this.#start(path, next)
     path.lost = undefined
     path.limit = Math.max(safeSize, path.arrived)
-    this.#retryLater(path)
-    this.#reportLimited(path)
+    path.controlAcks = 0
+    this.#start(path, lost)
   }
 
   #retryLater(path: Path): void {
