@@ -3,11 +3,13 @@
  * and in the log.
  */
 import { ReportDefect } from "@effect-gossip/core/internal"
+import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
 import { constVoid } from "effect/Function"
 import * as Metric from "effect/Metric"
+import { isClusterError } from "../messages/answers.ts"
 import { reasonOf } from "../messages/errors.ts"
 import { monotonicNow } from "../monotonicNow.ts"
 import { idOf, keyOf } from "../names.ts"
@@ -45,7 +47,14 @@ export const make = Effect.fnUntraced(function*(
 ) {
   const clock = yield* Clock
   const node = yield* CurrentNode
-  const reportDefect = yield* ReportDefect
+  const reportToTest = yield* ReportDefect
+  /**
+   * An error of the cluster is no mistake of the entity, even as a defect. Timers turn such errors into defects, and so
+   * do handlers that call another entity, because their RPCs cannot declare these errors.
+   */
+  const reportDefect: ReportDefect = (source, cause) => {
+    if (!isClusterError(Cause.squash(cause))) reportToTest(source, cause)
+  }
   const context = yield* Effect.context<never>()
   const countOverdue = yield* overdue.add(type)
   const totals = { commits: 0, commitMillis: 0, refusedWrites: 0 }

@@ -13,12 +13,13 @@ const clusterErrors = [
   ClusterError.EntityNotAssignedToRunner
 ]
 
+/** Whether an error comes from the cluster, for example because of an outage, and not from a handler. */
+export const isClusterError = (error: unknown): boolean => clusterErrors.some((type) => error instanceof type)
+
 /** Whether a call has ended with a reply or an error of its handler. */
 export const isAnswer = (exit: Exit.Exit<unknown, unknown>): boolean =>
   Exit.isSuccess(exit) ||
-  exit.cause.reasons.every((reason) =>
-    Cause.isFailReason(reason) && !clusterErrors.some((type) => reason.error instanceof type)
-  )
+  exit.cause.reasons.every((reason) => Cause.isFailReason(reason) && !isClusterError(reason.error))
 
 /** Fails with a `PersistenceError` that has the given reason. */
 export const fail = (reason: Reason): Effect.Effect<never, ClusterError.PersistenceError> =>

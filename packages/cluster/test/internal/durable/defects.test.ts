@@ -1,7 +1,7 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Schema, Stream } from "effect"
-import { Entity } from "effect/cluster"
+import { ClusterError, Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
@@ -42,6 +42,11 @@ describe("a defect in a durable entity fails a simulation", () => {
     ["a stream", (counter) => Stream.runDrain(counter.Watch())]
   ])("in %s", (_, call) => {
     assert.throws(() => run(() => handlers, call), /a handler of Counter\/a has a defect.*my bug/)
+  })
+
+  it("unless the defect is an error of the cluster", () => {
+    const outage = new ClusterError.PersistenceError({ cause: new Error("the store is down") })
+    run(() => ({ ...handlers, Die: () => Effect.die(outage) }), (counter) => counter.Die())
   })
 
   it("in the build of the handlers", () => {

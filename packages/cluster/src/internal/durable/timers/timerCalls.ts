@@ -12,7 +12,7 @@
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import { isAnswer } from "../../messages/answers.ts"
+import { isAnswer, isClusterError } from "../../messages/answers.ts"
 import type { CallingTimer } from "../../messages/origin.ts"
 import { escape } from "../../names.ts"
 import type { StoredTimer } from "../state/row.ts"
@@ -20,6 +20,9 @@ import type { StoredTimer } from "../state/row.ts"
 const prefix = "timer:"
 
 export const isTimerKey = (key: string): boolean => key.startsWith(prefix)
+
+/** Ends the attempt of a timer, because one of its earlier calls may or may not have taken effect. */
+export class UnknownResult extends Error {}
 
 export class TimerCalls implements CallingTimer {
   readonly #timer: StoredTimer
@@ -42,7 +45,7 @@ export class TimerCalls implements CallingTimer {
   /** Makes a call. An error of the cluster becomes a defect, so that the handler cannot mistake it for a refusal. */
   run<A, E>(call: Effect.Effect<A, E>): Effect.Effect<A, E> {
     this.#lastErrors.clear()
-    return Effect.catchIf(call, (error) => !isAnswer(Exit.fail(error)), Effect.die)
+    return Effect.catchIf(call, (error) => isClusterError(error), Effect.die)
   }
 
   /** Makes a call whose key is derived from the timer's id, the RPC, and the number of earlier calls to this target. */
@@ -51,7 +54,9 @@ export class TimerCalls implements CallingTimer {
     // Fail the attempt if an earlier call to this target has an unknown result. This call can be a retry of that one or
     // a new call, so neither the old key nor the next one is safe.
     if (this.#unanswered.has(target)) {
-      return Effect.die(new Error(`an earlier call of ${tag} to ${entity} has no result, so the timer must run again`))
+      return Effect.die(
+        new UnknownResult(`an earlier call of ${tag} to ${entity} has no result, so the timer must run again`)
+      )
     }
     const number = this.#counts.get(target) ?? 0
     this.#counts.set(target, number + 1)

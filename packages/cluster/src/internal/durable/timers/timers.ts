@@ -30,7 +30,7 @@ import type { Editors } from "../state/state.ts"
 import type { OnTimer } from "../steps.ts"
 import { pauseAfter } from "./failingTimers.ts"
 import { Journal } from "./journal.ts"
-import { TimerCalls } from "./timerCalls.ts"
+import { TimerCalls, UnknownResult } from "./timerCalls.ts"
 import type { Wakeups } from "./wakeups.ts"
 
 /** Number of timers of one entity that can run at once. */
@@ -175,7 +175,9 @@ export const make = <S, T, E>(
   })
 
   const onFailure = (timer: Row.StoredTimer, calls: TimerCalls, cause: Cause.Cause<unknown>) => {
-    if (!(Cause.squash(cause) instanceof StaleRead)) monitor.reportDefect(`a timer of ${key}`, cause)
+    const error = Cause.squash(cause)
+    const isRequestToRetry = error instanceof StaleRead || error instanceof UnknownResult
+    if (!isRequestToRetry) monitor.reportDefect(`a timer of ${key}`, cause)
     const pause = pauseAfter(timer.failures + 1)
     const log = Effect.logWarning(`a timer of ${key} has failed, and runs again in ${pause / 1000} s`, cause)
     return postpone(timer, pause, { crashes: undefined, retries: calls.retriesAfter(cause) }, log)
