@@ -17,6 +17,7 @@ import { setups } from "./deploys/setups.ts"
 import { kinds as databases } from "./durable/databases.ts"
 import * as manyIds from "./durable/manyIds.ts"
 import * as durable from "./durable/measure.ts"
+import * as overload from "./overload/measure.ts"
 import * as promises from "./promises/measure.ts"
 import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
@@ -335,6 +336,33 @@ const crashing = Command.make(
   })
 ).pipe(Command.withDescription("How soon five processes know of a `kill -9`, against an older commit: about 2 minutes"))
 
+const overloading = Command.make(
+  "overload",
+  {
+    against: Flag.String("against").pipe(
+      Flag.withDescription("Also run this commit, in turn with the working tree"),
+      Flag.optional
+    ),
+    only: oneOrAll("only", "Run only this scenario", overload.scenarios),
+    rounds: int("rounds", "How often each build runs each scenario", 1, 100, 1),
+    processes: int("processes", "Processes of the cluster. With 0, a start has 24, and a deploy has 16", 0, 250, 0),
+    json
+  },
+  Effect.fn(function*({ against, json, only, processes, rounds }) {
+    const options = { only, rounds, against: Option.getOrUndefined(against), processes: processes || undefined }
+    const figures = yield* overload.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription(`Starts and deploys processes that share one core, and so lack CPU time.
+
+  Each process has its own test host, a key, three seeds, a topic, two maps and presence.
+  "start" starts all processes at once. "deploy" replaces a quarter of them at a time,
+  while each process publishes two messages a second. The figures include the 10 s after
+  the last process is ready. It needs Linux with user namespaces, \`ip\` and \`taskset\`.`),
+  Command.withShortDescription("A cold start and a deploy of processes that share one core: about 3 minutes")
+)
+
 const serving = Command.make(
   "services",
   {
@@ -390,6 +418,7 @@ const bench = Command.make("bench").pipe(
     importing,
     watching,
     crashing,
+    overloading,
     serving,
     promising
   ])

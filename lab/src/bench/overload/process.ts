@@ -1,0 +1,55 @@
+/** One process of `pnpm bench overload`. It prints a line for each event that `scenario.ts` counts. */
+import { Gossip, Membership, Presence, Readiness, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import { Console, Effect, Layer, Logger, References, Schema, Stream } from "effect"
+
+class News extends Topic.Service<News>()("overload/News", { payload: Schema.String }) {}
+
+const entries = { key: Schema.String, value: Schema.Int }
+class Scores extends ReplicatedMap.Service<Scores>()("overload/Scores", entries) {}
+class Settings extends ReplicatedMap.Service<Settings>()("overload/Settings", entries) {}
+class Users extends Presence.Service<Users>()("overload/Users", entries) {}
+
+const name = process.env["GOSSIP_NAME"]!
+const clusterSize = Number(process.env["PROCESSES"])
+const messagesPerSecond = Number(process.env["MESSAGES_PER_SECOND"])
+
+/** Has a layer of its own, so that it also sees the deaths while the other layers are still starting. */
+const PrintDeaths = Layer.effectDiscard(Effect.gen(function*() {
+  const { changes } = yield* Membership.Membership
+  const print = (event: Membership.MembershipEvent) =>
+    event._tag === "Died" ? Console.log(`died ${event.member.id}`) : Effect.void
+  yield* Effect.forkScoped(Stream.runForEach(changes, print))
+}))
+
+const program = Effect.gen(function*() {
+  const news = yield* News
+  yield* Effect.forkScoped(Stream.runDrain(news.messages))
+  yield* (yield* Readiness.Readiness).await
+  yield* (yield* Scores).set(name, 1)
+  yield* (yield* Settings).set(name, 1)
+  yield* (yield* Users).track(name, 1)
+  if (messagesPerSecond > 0) {
+    yield* news.publish("x".repeat(100)).pipe(Effect.delay(1000 / messagesPerSecond), Effect.forever, Effect.forkScoped)
+  }
+  yield* (yield* Membership.Membership).awaitMembers(clusterSize)
+  yield* Console.log("ready")
+  return yield* Effect.never
+})
+
+const Main = Layer.mergeAll(PrintDeaths, News.layer, Scores.layer, Settings.layer, Users.layer).pipe(
+  Gossip.provideNode(NodeGossip.layer({ cluster: "overload" }))
+)
+
+console.log(`pid ${process.pid}`)
+// End with the parent, even if the parent is killed.
+process.stdin.on("end", () => process.exit()).resume().unref()
+
+program.pipe(
+  Effect.scoped,
+  Effect.provide(Main),
+  Effect.provide(Logger.layer([Logger.make(({ message }) => console.log(`warning ${message}`))])),
+  Effect.provideService(References.MinimumLogLevel, "Warn"),
+  NodeRuntime.runMain
+)
