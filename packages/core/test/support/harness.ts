@@ -97,7 +97,12 @@ export class Harness implements DirectoryContext<Message> {
   }
 
   readonly canStream = (to: Address): boolean => this.connected.has(to)
-  readonly lastContact = (): number => this.now
+  /** The time of the last message from each member. A member that is not listed has just sent one. */
+  readonly contactAt = new Map<string | undefined, number>()
+  readonly lastContact = (id?: string): number => this.contactAt.get(id) ?? this.now
+  /** The value that `timeBehind` returns. */
+  millisBehind = 0
+  readonly timeBehind = (): number => this.millisBehind
   readonly gossip = (to: Address): void => void this.gossiped.push(to)
   readonly request = <In extends Message>(
     to: Address,

@@ -256,7 +256,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
 
   onProcessEnded(entry: Entry): void {
     this.onNoAnswer(entry)
-    this.#suspicions.markExpired(entry)
+    this.#suspicions.onProcessEnded(entry)
     this.#gossip.runRound()
   }
 

@@ -11,6 +11,9 @@
  * 4. The timeout expires. If n5 has failed the check, this node declares it dead. Otherwise it checks n5 again, and n5
  *    gets more time if it answers, whatever other nodes report.
  *
+ * A process that lacks CPU time answers every check too late, but it keeps sending its own messages. So n5 also gets
+ * more time in step 4 while its messages arrive, up to the 24 s of step 1.
+ *
  * In a large cluster, the checks of all nodes would flood n5. So step 3 sends only a "single ping" there. If the ping
  * gets no answer, and another node reports that n5 is dead, this node accepts the death. Without such a report, it runs
  * the full check in step 4.
@@ -84,6 +87,8 @@ interface Suspicion {
    * unless it answers this node.
    */
   isExpired: boolean
+  /** Whether this node has evidence that the member's process has ended. Its last messages then prove nothing. */
+  hasEnded: boolean
 }
 
 export class Suspicions {
@@ -136,7 +141,8 @@ export class Suspicions {
       hasPinged: false,
       pingFailsAt: Infinity,
       isReported: false,
-      isExpired: false
+      isExpired: false,
+      hasEnded: false
     }
     suspicion.deadline = now + timeoutOf(suspicion)
     this.#suspicions.set(entry, suspicion)
@@ -252,6 +258,14 @@ export class Suspicions {
     this.markExpired(entry)
   }
 
+  /** Called when the suspect's process has ended. The suspect is declared dead without the rest of the timeout. */
+  onProcessEnded(entry: Entry): void {
+    const suspicion = this.#suspicions.get(entry)
+    if (suspicion === undefined) return
+    suspicion.hasEnded = true
+    this.markExpired(entry)
+  }
+
   /** Marks the suspicion as expired. The suspect is declared dead, unless it answers this node. */
   markExpired(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
@@ -263,13 +277,32 @@ export class Suspicions {
   }
 
   #declareDead(entry: Entry, suspicion: Suspicion): void {
-    if (this.#isTransferring(entry, suspicion)) {
+    if (this.#seemsAlive(entry, suspicion)) {
       suspicion.isExpired = true
       return this.onAnswer(entry)
     }
     this.#suspicions.delete(entry)
     this.#state.context.count(MembershipMetrics.suspicions, { outcome: "confirmed" })
     this.rules.declareDead(entry)
+  }
+
+  #seemsAlive(entry: Entry, suspicion: Suspicion): boolean {
+    return this.#isTransferring(entry, suspicion) || this.#isSending(entry, suspicion)
+  }
+
+  /**
+   * Returns whether messages of the suspect still arrive. Those from the first half of the minimum timeout do not
+   * count, because the suspect may have sent them just before a crash.
+   *
+   * Messages never extend a suspicion beyond its maximum timeout. Otherwise a member that can send but not receive
+   * would stay a member forever.
+   */
+  #isSending({ state: { address, id } }: Entry, { hasEnded, max, min, since }: Suspicion): boolean {
+    const { context, now } = this.#state
+    if (hasEnded || now + min > since + max) return false
+    // A process at another address may have taken over the name, and its messages say nothing about the suspect.
+    if (context.members.get(id)?.address !== address) return false
+    return context.lastContact(id) > Math.max(since + min / 2, now - min)
   }
 
   /**
@@ -281,10 +314,10 @@ export class Suspicions {
     return context.isHeardSince(entry.state, Math.max(since, now - maxTransferGap))
   }
 
-  /** Returns whether a member is suspected, has not answered this node, and is not transferring data to it. */
+  /** Returns whether a member is suspected, has not answered this node, and shows no other sign of life. */
   isUnresponsive(entry: Entry): boolean {
     const suspicion = this.#suspicions.get(entry)
-    if (suspicion === undefined || this.#isTransferring(entry, suspicion)) return false
+    if (suspicion === undefined || this.#seemsAlive(entry, suspicion)) return false
     return suspicion.hasFailedCheck || this.#state.now >= suspicion.pingFailsAt
   }
 

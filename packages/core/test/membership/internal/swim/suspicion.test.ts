@@ -349,6 +349,39 @@ describe("a suspect that answers no probes", () => {
   })
 })
 
+describe("a suspect that answers no probes, but sends messages", () => {
+  /** Makes a node that suspects n1, and keeps getting messages from the member of that name at `address`. */
+  const suspecting = (address = peer(1).address) => {
+    const node = new SwimNode({ peers: 9 })
+    node.members.set("n1", address, undefined)
+    for (const from of ["n2", "n3", "n4"]) node.receive({ ...peer(1).suspect, from })
+    return node
+  }
+
+  it("stays alive until the maximum timeout, even if another node reports its death", () => {
+    const node = suspecting()
+    node.live(3900)
+    node.receive(peer(1).dead)
+    node.live(15_000)
+    assert.strictEqual(node.statusOf(1), "Suspect")
+    node.live(7000)
+    assert.strictEqual(node.statusOf(1), "Dead")
+  })
+
+  it("gets no more time for a message that it may have sent just before a crash", () => {
+    const node = suspecting()
+    node.contactAt.set("n1", node.now + 1000)
+    node.live(4000)
+    assert.strictEqual(node.statusOf(1), "Dead")
+  })
+
+  it("gets no more time for the messages of another process with its name", () => {
+    const node = suspecting(peer(20).address)
+    node.live(4000)
+    assert.strictEqual(node.statusOf(1), "Dead")
+  })
+})
+
 describe("indirect probes", () => {
   it("an indirect probe first asks the relay that has reached the target before", () => {
     const node = new SwimNode({ peers: 40 })
