@@ -337,6 +337,11 @@ class Context implements ProtocolContext {
     this.setTimer(0, action)
   }
 
+  /** An experiment has no mailbox. */
+  timeBehind(): number {
+    return 0
+  }
+
   stream(): boolean {
     return false
   }

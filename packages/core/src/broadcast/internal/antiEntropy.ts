@@ -138,9 +138,18 @@ export class AntiEntropy {
     this.#extraComparisons = 0
   }
 
+  /**
+   * Whether this node is behind with its inputs. It then neither starts nor answers a comparison, because its digest
+   * would leave out the rumors that still wait in its socket. The peer would send those rumors again, and the node
+   * would fall further behind.
+   */
+  get #isBehind(): boolean {
+    return this.#environment.context.timeBehind() > maxAgeDifference
+  }
+
   #compareWith(peer: Address): void {
     const { antiEntropy: { mode }, pacing } = this.#environment.options
-    if (pacing?.isAntiEntropyPaused?.() === true) return
+    if (pacing?.isAntiEntropyPaused?.() === true || this.#isBehind) return
     const settled = this.#settled()
     if (settled.size === 0 && !this.#isConstant) return
     if (mode === "push") {
@@ -209,6 +218,7 @@ export class AntiEntropy {
 
   receive(digest: RumorDigest, from: Address): void {
     const { context } = this.#environment
+    if (this.#isBehind) return
     this.#countInterval()
     if (!this.#answers.take(from)) return context.drop("DigestsFull")
     const { count, hash, maxAge = Infinity, offers, ranges, wants } = digest

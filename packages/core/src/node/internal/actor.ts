@@ -90,6 +90,8 @@ export class Actor implements Host {
   readonly liveMembers = new Map<string, MemberChange>()
   /** The time of the current step. */
   now: number
+  /** Since this time, every turn has ended with inputs left in the mailbox. `Infinity` if the node keeps up. */
+  behindSince = Infinity
   /** The membership protocol, while it runs or waits for a restart. */
   membership: SupervisedProtocol | undefined
   /** The link layer's own protocol, which tests whether datagrams reach each peer. */

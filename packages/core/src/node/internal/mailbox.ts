@@ -40,6 +40,11 @@ export class Mailbox {
     return this.#mail.size + (this.#commands.size > 0 && this.#canSend() ? this.#commands.size : 0)
   }
 
+  /** Whether any input other than a command waits. */
+  get hasMail(): boolean {
+    return this.#mail.size > 0
+  }
+
   get peak(): number {
     return this.#mail.peak
   }

@@ -54,6 +54,18 @@ const tags = (lab: Lab) => lab.sent.map(({ message }) => message._tag)
 const sentRumors = (lab: Lab) => lab.messages("Rumor").map(({ message }) => message.id)
 
 describe("anti-entropy", () => {
+  it("neither starts nor answers a comparison until the node has caught up with its inputs", () => {
+    const node = lab()
+    know(node, [1])
+    node.millisBehind = 1000
+    node.receive(digestOf([2]))
+    node.advance(3000)
+    assert.deepStrictEqual(tags(node), [])
+    node.millisBehind = 0
+    node.advance(1000)
+    assert.deepStrictEqual(tags(node), ["RumorDigest"])
+  })
+
   it("sends nothing while the node has no recent rumors", () => {
     const node = lab()
     node.advance(100_000)
