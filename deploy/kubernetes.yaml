@@ -89,7 +89,8 @@ spec:
             preStop:
               sleep: { seconds: 5 }
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
+            # The start needs about 3 s of CPU time. There is no CPU limit, because a limit makes a process answer late
+            requests: { cpu: 250m, memory: 256Mi }
             limits: { memory: 512Mi }
           securityContext:
             runAsNonRoot: true

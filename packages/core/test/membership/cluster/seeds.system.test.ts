@@ -108,7 +108,7 @@ describe("a seed that does not answer at once", () => {
       const joiners = ["a", "b", "c", "d"]
       Simulation.runUnsafe(
         { nodes: seeds, seed: 1, protocol: layer, gossip: { seeds } },
-        Effect.fnUntraced(function*(sim) {
+        (sim) => Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
           yield* sim.inject(seeds.map((name) => Fault.pause(name, { for: "8 seconds" })))
           const before = sim.network.totals().connections
@@ -124,7 +124,7 @@ describe("a seed that does not answer at once", () => {
   it("is found within 5 s after a partition of 12 s has healed", () => {
     Simulation.runUnsafe(
       { nodes: ["n0", "a"], seed: 1, start: false, gossip: { seeds: ["n0"] } },
-      Effect.fnUntraced(function*(sim) {
+      (sim) => Effect.gen(function*() {
         yield* sim.start("n0")
         yield* sim.inject(Fault.partition(["a"], { for: "12 seconds" }))
         yield* Effect.forkChild(sim.start("a"), { startImmediately: true })

@@ -10,7 +10,7 @@ import * as Effect from "effect/Effect"
 const observe = (faults: ReadonlyArray<Fault.Fault>, seconds: number) =>
   Simulation.runUnsafe(
     { nodes: 12, seed: 1 },
-    Effect.fnUntraced(function*(sim) {
+    (sim) => Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
       for (const fault of faults) {
         yield* sim.advance("5 seconds")
