@@ -360,7 +360,7 @@ const overloading = Command.make(
   "start" starts all processes at once. "deploy" replaces a quarter of them at a time,
   while each process publishes two messages a second. The figures include the 10 s after
   the last process is ready. It needs Linux with user namespaces, \`ip\` and \`taskset\`.`),
-  Command.withShortDescription("A cold start and a deploy of processes that share one core: about 3 minutes")
+  Command.withShortDescription("A cold start and a deploy of processes that share one core: about 6 minutes")
 )
 
 const serving = Command.make(
