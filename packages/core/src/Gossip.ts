@@ -32,6 +32,7 @@ import type * as Stream from "effect/Stream"
 import * as Struct from "effect/Struct"
 import { AddressFromString } from "./Address.ts"
 import * as Broadcast from "./broadcast/Broadcast.ts"
+import { withDedupWindow } from "./broadcast/dedupWindow.ts"
 import { asApplication, type UseGossipProvideNode } from "./internal/application.ts"
 import { fail, type GossipError, InvalidOption } from "./internal/errors.ts"
 import { ClusterName, NodeId, Zone } from "./internal/fields.ts"
@@ -156,7 +157,8 @@ export const Options = Schema.Struct({
   sendCapacity: integer(Node.defaults.sendCapacity, capacity),
   /**
    * Maximum size of a request or a response between nodes in bytes, 16 KiB to 128 MiB. It limits the size of a topic
-   * message, but not of a `MemberRpc` call. Use the same value at all nodes. Default: 4 MiB.
+   * message and of an entry of a map, a CRDT or `Presence`, but not of a `MemberRpc` call. Use the same value at all
+   * nodes. Default: 4 MiB.
    */
   maxRequestSize: integer(Node.defaults.maxRequestSize, { minimum: 16 * 1024, maximum: 128 * 1024 * 1024 }),
   /**
@@ -301,7 +303,7 @@ const layerChecked = (options: Options<Choice, Choice>, { isFromConfig }: { read
         Layer.provideMerge(Canary.layer(settings)),
         Layer.provideMerge(Presence.layer),
         Layer.provideMerge(ReplicationService.layer(settings.replication)),
-        Layer.provideMerge(TopicService.layer(settings.broadcast)),
+        Layer.provideMerge(TopicService.layer(withDedupWindow(settings.broadcast))),
         Layer.provideMerge(NodeLifecycle.layer(settings)),
         Layer.provideMerge(MembershipService.layer(settings)),
         Layer.provideMerge(Node.layer({ id: name, ...settings })),
@@ -312,11 +314,15 @@ const layerChecked = (options: Options<Choice, Choice>, { isFromConfig }: { read
     }))
   )
 
-/** Seals the transport if the node has keys. */
-const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>
-  keys === undefined && sealing === undefined
-    ? Layer.empty
-    : Layer.effect(Transport, SealedTransport.make({ keys: keys ?? [], mode: sealing }))
+/** Seals the transport if the node has keys. Fails if `sealing` is set without keys, because it would have no effect. */
+const layerSealing = (
+  { keys, sealing }: Pick<Options, "keys" | "sealing">
+): Layer.Layer<never, GossipError<InvalidOption>, Transport> => {
+  if (keys !== undefined) return Layer.effect(Transport, SealedTransport.make({ keys, mode: sealing }))
+  if (sealing === undefined) return Layer.empty
+  const problem = `got "${sealing}", but the node has no cluster key. Set the option keys, or remove this option`
+  return Layer.effectDiscard(fail(new InvalidOption({ option: "sealing", problem })))
+}
 
 /**
  * Like {@link layer}, but reads the options from `Config`, for example from `Gossip.config`. The values are known only

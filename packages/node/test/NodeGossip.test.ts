@@ -424,7 +424,20 @@ for (const option of ["broadcast", "replication"]) {
       const { lines } = yield* start(Node({ ...loopback, discovery: "seeds", [option]: { retension: 0 } }))
       assert.include(lines.join(), `the option ${option}.retension is unknown`)
     }))
+
+  it.live(`the node warns about unknown keys in ${option}.antiEntropy`, () =>
+    Effect.gen(function*() {
+      const antiEntropy = { mod: "push", interval: "2 seconds" }
+      const { lines } = yield* start(Node({ ...loopback, discovery: "seeds", [option]: { antiEntropy } }))
+      assert.deepStrictEqual(lines.join().match(/\S+(?= is unknown)/g), [`${option}.antiEntropy.mod`])
+    }))
 }
+
+it.live("the node does not mistake the sections of metadata for unknown options", () =>
+  Effect.gen(function*() {
+    const { lines } = yield* start(Node({ ...loopback, discovery: "seeds", metadata: { role: Uint8Array.of(1) } }))
+    assert.notInclude(lines.join(), "is unknown")
+  }))
 
 it.live("two users of one layer share the node", () =>
   Effect.gen(function*() {

@@ -58,7 +58,10 @@ const interval = duration("1 second", { minimum: "10 millis", maximum: "1 hour" 
 export const TopicOptions = Schema.Struct({
   /** `push`, `pull` or `pushPull`, the default. With `off` there are no comparisons, and lost rumors can stay lost. */
   mode: literals([...Mode.literals, "off"], "pushPull"),
-  /** Time between two comparisons, 10 ms to 1 h. Default: 1 s. */
+  /**
+   * Time between two comparisons, 10 ms to 1 h. Default: 1 s. The sum of `interval` and `settling` must not exceed the
+   * `retention` of `Broadcast.Options`.
+   */
   interval,
   /**
    * Age that a rumor must reach before a comparison includes it, 0 to 1 h. Default: 1 s. Younger rumors may still be

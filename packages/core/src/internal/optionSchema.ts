@@ -8,9 +8,9 @@
  *   /** Number of peers that send indirect probes, 0 to 100. *\/
  *   indirectProbes: integer(3, { minimum: 0, maximum: 100 }),
  *   // ...
- * }).check(
- *   Schema.makeFilter(({ probeInterval, probeTimeout }) =>
- *     probeTimeout < probeInterval || { path: ["probeTimeout"], issue: `less than probeInterval (${probeInterval} ms)` }
+ * }).pipe(
+ *   rule(["probeTimeout", "probeInterval"], ({ probeInterval, probeTimeout }) =>
+ *     probeTimeout < probeInterval || `probeTimeout to be less than probeInterval (${probeInterval} ms)`
  *   )
  * )
  * // as users write them: { probeInterval?: Duration.Input, indirectProbes?: number }
@@ -205,8 +205,7 @@ const parse = <S extends Schema.ConstraintDecoder<unknown>>(
     const reason = new InvalidOption({
       // the name of a nested option is its path, without the positions in lists
       option: keys.filter((key) => typeof key === "string").join(".") || "options",
-      // If the value is `undefined`, there is none to show. For example, the option was left at its default, and that
-      // default conflicts with another option.
+      // If the value is `undefined`, a required option is missing, so there is no value to show.
       problem: isSecret || value === undefined ? expected : `got ${shorten(describeValue(value))}, ${expected}`
     })
     return new GossipError({ reason })
@@ -229,6 +228,28 @@ export const decodeSecret: typeof decode = (schema, input) => parse(schema, inpu
 /** Returns the defaults of a set of options. Every option in the set must have a default. */
 export const defaultsOf = <S extends Schema.ConstraintDecoder<unknown>>(schema: S): S["Type"] =>
   Schema.decodeUnknownSync(schema)({})
+
+/**
+ * Adds a rule that several options of a set must satisfy together. `names` lists these options, such as `retention`
+ * and `antiEntropy.interval`. `check` returns `true`, or a text that completes the word "expected".
+ *
+ * The error names the first of these options that differs from its default, because the user has set that one. The
+ * presence of an option in the input would not show this, because {@link toConfig} fills in all defaults.
+ */
+export const rule =
+  <S extends Schema.Top & Schema.ConstraintDecoder<unknown>>(
+    names: readonly [string, ...Array<string>],
+    check: (settings: S["Type"]) => true | string
+  ) =>
+  (schema: S): S["Rebuild"] =>
+    schema.check(Schema.makeFilter((settings: S["Type"]) => {
+      const expected = check(settings)
+      if (expected === true) return true
+      const defaults = defaultsOf(schema)
+      const paths = names.map((name) => name.split("."))
+      const changed = paths.find((path) => valueAt(settings, path) !== valueAt(defaults, path))
+      return { path: changed ?? paths[0]!, issue: expected }
+    }))
 
 /**
  * Reads options from `Config`. The key is the name of the option, unless `nameOf` returns a different key. Missing

@@ -31,7 +31,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError, InvalidOption } from "../internal/errors.ts"
-import { boolean, decode, defaultsOf, duration, integer, toConfig } from "../internal/optionSchema.ts"
+import { boolean, decode, defaultsOf, duration, integer, rule, toConfig } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
 import { expectedConfirmations, suspicionTimeout } from "./internal/detection/suspicion.ts"
 import { deadRetention, maxMembers, reconnectInterval } from "./internal/options.ts"
@@ -53,11 +53,14 @@ const multiplier = { minimum: 1, maximum: 100 }
  * @since 0.1.0
  */
 export const Options = Schema.Struct({
-  /** Time between two probes, 10 ms to 1 h. Default: 1 s. If no ack arrives within this time, the probe has failed. */
+  /**
+   * Time between two probes, 10 ms to 1 h. Default: 1 s. If no ack arrives within this time, the probe has failed. A
+   * value of 500 ms or less also needs a shorter `probeTimeout`.
+   */
   probeInterval: duration("1 second", { minimum: "10 millis", maximum: "1 hour" }),
   /**
-   * Time without an ack after which the node asks other members to probe the target. This time must be shorter than
-   * `probeInterval`. Default: 500 ms.
+   * Time without an ack after which the node asks other members to probe the target, 1 ms to 1 h. This time must be
+   * shorter than `probeInterval`. Default: 500 ms.
    */
   probeTimeout: duration("500 millis", { minimum: 1, maximum: "1 hour" }),
   /** Number of members that the node asks for an indirect probe, 0 to 100. Default: 3. */
@@ -118,10 +121,11 @@ export const Options = Schema.Struct({
   reconnectInterval,
   deadRetention,
   maxMembers
-}).check(
-  Schema.makeFilter(({ probeInterval, probeTimeout }) =>
-    probeTimeout < probeInterval || { path: ["probeTimeout"], issue: `less than probeInterval (${probeInterval} ms)` }
-  )
+}).pipe(
+  rule(["probeTimeout", "probeInterval"], ({ probeInterval, probeTimeout }) =>
+    probeTimeout < probeInterval ||
+    `probeTimeout (${probeTimeout} ms) to be less than probeInterval (${probeInterval} ms), so that the indirect ` +
+      "probes have time. Lower probeTimeout, or raise probeInterval")
 )
 
 /**

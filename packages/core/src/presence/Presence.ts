@@ -70,7 +70,7 @@ import { ReportDefect } from "../internal/defects.ts"
 import type { Ended, GaveUp, GossipError } from "../internal/errors.ts"
 import { ClusterName } from "../internal/fields.ts"
 import { Listeners } from "../internal/listeners.ts"
-import { decode, integer, withDefault } from "../internal/optionSchema.ts"
+import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
 import type { MembershipError, MetadataTooLarge } from "../membership/errors.ts"
@@ -91,11 +91,11 @@ import {
 } from "../replication/errors.ts"
 import type { End } from "../replication/syncGate.ts"
 import { Groups } from "./internal/groups.ts"
+import { PresenceOptions } from "./internal/options.ts"
 import { OwnEntries } from "./internal/ownEntries.ts"
 import { ChangedEntries, type SlotChange } from "./internal/presenceChanges.ts"
 import { PresenceLists, type Running } from "./internal/presenceLists.ts"
 import { serviceId, type Slot } from "./internal/slot.ts"
-import { defaultLimits } from "./internal/table.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -280,22 +280,6 @@ export interface Presence<K, V, G = never> {
   readonly awaitSynced: Effect.Effect<void, SyncError>
 }
 
-const kibibyte = 1024
-
-/** Limits of a presence service. All nodes should have the same limits. */
-const Settings = Schema.Struct({
-  /** Maximum size of an encoded key, 1 B to 64 KiB. Default: 1 KiB. */
-  maxKeySize: integer(kibibyte, { minimum: 1, maximum: 64 * kibibyte }),
-  /** Maximum size of an encoded value, 1 B to 256 KiB. Default: 16 KiB. */
-  maxValueSize: integer(16 * kibibyte, { minimum: 1, maximum: 256 * kibibyte }),
-  /** Maximum number of entries of all live members together, 1 to 16,777,216. Default: 1,000,000. */
-  maxEntries: integer(defaultLimits.maxEntries, { minimum: 1, maximum: 2 ** 24 }),
-  /** Maximum total size of all entries, 1 KiB to 64 GiB. Default: 256 MiB. */
-  maxBytes: integer(defaultLimits.maxBytes, { minimum: kibibyte, maximum: 64 * kibibyte * kibibyte * kibibyte }),
-  /** Whether reads wait for `awaitSynced`. Default: true. */
-  waitForSync: withDefault(Schema.Boolean, true)
-})
-
 /**
  * The definition of a presence service.
  *
@@ -307,7 +291,7 @@ export type Options<
   V extends Schema.Codec<unknown, unknown>,
   G extends string | number = never
 > =
-  typeof Settings.Encoded &
+  typeof PresenceOptions.Encoded &
   {
     /**
      * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals can be used as keys, and
@@ -395,7 +379,7 @@ interface Parts<K, V> extends Running {
   readonly name: string
   readonly service: string
   readonly node: Kernel
-  readonly settings: typeof Settings.Type
+  readonly settings: typeof PresenceOptions.Type
   readonly keys: Binary<K>
   readonly values: Binary<V>
 }
@@ -406,11 +390,16 @@ const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
 ) {
   const node = yield* Kernel
   const { name } = yield* decode(Names, { name: id })
-  const settings = yield* decode(Settings, options)
+  const settings = yield* decode(PresenceOptions, options)
   const running = yield* (yield* PresenceLists).open
   const { gate: { awaitSynced }, maxEntrySize, table } = running
-  if (settings.maxKeySize + settings.maxValueSize > maxEntrySize) {
-    const problem = `a key and a value can exceed ${maxEntrySize} bytes: raise \`maxRequestSize\`, or lower a limit`
+  const { maxKeySize, maxValueSize } = settings
+  const excess = maxKeySize + maxValueSize - maxEntrySize
+  if (excess > 0) {
+    const problem =
+      `an entry with \`maxKeySize\` (${maxKeySize} bytes) and \`maxValueSize\` (${maxValueSize} bytes) is ` +
+      `${excess} bytes too large for a message between nodes. Lower that size, or raise \`maxRequestSize\` ` +
+      "at all nodes"
     return yield* fail(new CollectionRefused({ collection: name, problem }))
   }
 

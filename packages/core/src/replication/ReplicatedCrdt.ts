@@ -45,18 +45,16 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import { Strategy } from "../broadcast/Strategy.ts"
 import type * as Crdt from "../crdt/Crdt.ts"
-import { maxStateSize } from "../crdt/Crdt.ts"
 import { statesOf } from "../crdt/states.ts"
 import { ActionObserver, observed } from "../internal/actions.ts"
 import type { Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import * as HybridLogicalClock from "../internal/hybridLogicalClock.ts"
 import { Listeners } from "../internal/listeners.ts"
-import { decode, integer, withDefault } from "../internal/optionSchema.ts"
+import { decode } from "../internal/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
 import { Kernel } from "../node/kernel.ts"
@@ -73,6 +71,7 @@ import {
   type UpdateFailed,
   type WriteError
 } from "./errors.ts"
+import { CrdtOptions } from "./internal/collection/options.ts"
 import type { Version } from "./internal/model.ts"
 import type { Progress } from "./internal/replica.ts"
 import { awaitStable } from "./internal/stability/awaitStable.ts"
@@ -214,27 +213,13 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
   ) => Stream.Stream<Progress, ReplicationError<CollectionClosed> | GossipError<Ended>>
 }
 
-/** Limits of a replicated data type. All nodes should have the same limits. */
-const Settings = Schema.Struct({
-  /**
-   * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
-   * has arrived so far. `Readiness` waits in both cases.
-   */
-  waitForSync: withDefault(Schema.Boolean, true),
-  /**
-   * Maximum size of the encoded state, 1 KiB to 1 MiB. The maximum size must be less than the `maxChunk` option of
-   * `Replication.Options`. Default: 256 KiB.
-   */
-  maxValueSize: integer(256 * 1024, { minimum: 1024, maximum: maxStateSize })
-})
-
 /**
  * The definition of a replicated data type.
  *
  * @category options
  * @since 0.1.0
  */
-export type Options<C extends Crdt.Any> = typeof Settings.Encoded & {
+export type Options<C extends Crdt.Any> = typeof CrdtOptions.Encoded & {
   /** The kind of the CRDT, for example `PNCounter` or `ORSet(Schema.String)`. */
   readonly crdt: C
 }
@@ -302,7 +287,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
   const node = yield* Kernel
   const { replica } = yield* Replication
   const clock = yield* Clock.Clock
-  const { maxValueSize, waitForSync } = yield* decode(Settings, options)
+  const { maxValueSize, waitForSync } = yield* decode(CrdtOptions, options)
   const { store } = crdt.kind
   const subscriptions = new Subscriptions<"Changed">()
   yield* subscriptions.endWith(node.failure)

@@ -63,7 +63,7 @@ import { toText } from "../internal/bytes.ts"
 import type { Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { KeyLocks } from "../internal/keyLocks.ts"
 import { Listeners } from "../internal/listeners.ts"
-import { decode, duration, integer, withDefault } from "../internal/optionSchema.ts"
+import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
 import { Kernel } from "../node/kernel.ts"
@@ -81,7 +81,8 @@ import {
   type WriteError
 } from "./errors.ts"
 import { ChangedKeys, type KeyEvent } from "./internal/collection/changedKeys.ts"
-import { defaultLimits, type Entry, type Version, type Write } from "./internal/model.ts"
+import { MapOptions } from "./internal/collection/options.ts"
+import type { Entry, Version, Write } from "./internal/model.ts"
 import type { CollectionService, Progress } from "./internal/replica.ts"
 import { awaitStable } from "./internal/stability/awaitStable.ts"
 import { ReplicaStore } from "./ReplicaStore.ts"
@@ -316,35 +317,8 @@ export interface ReplicatedMap<K, V> {
   ) => Stream.Stream<Progress, ReplicationError<CollectionClosed> | GossipError<Ended>>
 }
 
-const kibibyte = 1024
-const mebibyte = 1024 * kibibyte
-
-const lifetimeBounds = { minimum: "1 millis", maximum: "3650 days", orInfinity: true } as const
-
 /** The backlog of a slow subscriber can exceed the size of the map by this number of changed keys. */
 const changesCapacity = 1024
-
-/** Limits and defaults of a map. All nodes should have the same settings. */
-const Settings = Schema.Struct({
-  /**
-   * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
-   * has arrived so far. `Readiness` waits in both cases.
-   */
-  waitForSync: withDefault(Schema.Boolean, true),
-  /** Maximum size of an encoded key, 1 B to 64 KiB. Default: 1 KiB. */
-  maxKeySize: integer(defaultLimits.maxKeySize, { minimum: 1, maximum: 64 * kibibyte }),
-  /**
-   * Maximum size of an encoded value, 1 B to 1 MiB. Default: 256 KiB. The sum of `maxKeySize`, `maxValueSize` and 5 KiB
-   * must be at most `maxChunk` of `Replication.Options`. Otherwise the layer fails with `CollectionRefused`.
-   */
-  maxValueSize: integer(defaultLimits.maxValueSize, { minimum: 1, maximum: mebibyte }),
-  /** Maximum number of keys, 1 to 16,777,216. Tombstones count as well. Default: 1,000,000. */
-  maxKeys: integer(defaultLimits.maxKeys, { minimum: 1, maximum: 2 ** 24 }),
-  /** Maximum total size of all keys and values, 1 KiB to 64 GiB. Default: 256 MiB. */
-  maxBytes: integer(defaultLimits.maxBytes, { minimum: kibibyte, maximum: 64 * kibibyte * mebibyte }),
-  /** Time after which entries expire on all nodes: 1 ms to 10 years, or `Infinity`. Default: `Infinity`. */
-  timeToLive: duration(Infinity, lifetimeBounds)
-})
 
 /**
  * The definition of a map.
@@ -353,7 +327,7 @@ const Settings = Schema.Struct({
  * @since 0.1.0
  */
 export type Options<K extends Schema.Codec<unknown, unknown>, V extends Schema.Codec<unknown, unknown>> =
-  typeof Settings.Encoded &
+  typeof MapOptions.Encoded &
   {
     /**
      * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals can be used as keys, and so
@@ -429,7 +403,7 @@ type Present = Entry & { readonly value: Uint8Array; readonly version: Version }
 /** Number of entries to decode before other fibers can run, which takes a few milliseconds. */
 const yieldAfter = 256
 
-const Lifetime = Schema.Struct({ timeToLive: duration(Infinity, lifetimeBounds) })
+const Lifetime = Schema.Struct({ timeToLive: MapOptions.fields.timeToLive })
 
 /** Rounds a time to live up to whole milliseconds. Returns undefined for an entry that does not expire. */
 const finite = (timeToLive: number): number | undefined => timeToLive === Infinity ? undefined : Math.ceil(timeToLive)
@@ -438,7 +412,7 @@ const finite = (timeToLive: number): number | undefined => timeToLive === Infini
 interface MapParts<K, V> {
   readonly id: string
   readonly node: Kernel
-  readonly settings: typeof Settings.Type
+  readonly settings: typeof MapOptions.Type
   readonly keys: Binary<K>
   readonly values: Binary<V>
   /** Lets only one write to each key run at a time. */
@@ -453,7 +427,7 @@ const make = Effect.fnUntraced(function*<K, V>(
 ) {
   const node = yield* Kernel
   const { replica } = yield* Replication
-  const settings = yield* decode(Settings, options)
+  const settings = yield* decode(MapOptions, options)
   const keys = binary(options.key)
   const values = binary(options.value)
   const locks = new KeyLocks()

@@ -65,12 +65,13 @@ import { ActionObserver, first, observed } from "../internal/actions.ts"
 import { ReportDefect } from "../internal/defects.ts"
 import type { Broken, Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { expectEffect, Listeners, makeLogLimit } from "../internal/listeners.ts"
-import { boolean, decode, duration, integer } from "../internal/optionSchema.ts"
+import { decode } from "../internal/optionSchema.ts"
 import * as TraceContext from "../internal/traceContext.ts"
 import { Kernel } from "../node/kernel.ts"
 import type { LocalNode } from "../node/LocalNode.ts"
 import { channelFrame, concat, traceFrame } from "./internal/batch.ts"
 import type { Subscription } from "./internal/environment.ts"
+import { TopicOptions } from "./internal/options.ts"
 import { BroadcastWithTopics } from "./internal/service.ts"
 import { Channels } from "./internal/streams/channels.ts"
 import type { Gap, Message } from "./internal/streams/element.ts"
@@ -221,12 +222,7 @@ const Name = TopicName.check(
   })
 )
 
-const Settings = Schema.Struct({
-  topic: Name,
-  capacity: integer(65_536, { minimum: 1, maximum: 1_000_000 }),
-  ordered: boolean(true),
-  gapTimeout: duration("5 seconds", { minimum: "100 millis", maximum: "1 hour" })
-})
+const Settings = Schema.Struct({ topic: Name, ...TopicOptions.fields })
 
 /**
  * Number of bytes by which the buffer of a subscriber may exceed `maxBytes` of `Broadcast.Options`. The buffer must be

@@ -366,23 +366,48 @@ describe("the option broadcast", () => {
       for (
         const [options, option] of [
           [{ retention: "10 millis" }, "retention"],
-          [{ retention: "1 hour" }, "dedupWindow"],
+          [{ retention: "1 hour", dedupWindow: "5 minutes" }, "dedupWindow"],
           [{ dedupWindow: "30 seconds" }, "dedupWindow"],
           [{ maxRumors: 0 }, "maxRumors"],
-          [{ maxPayloadSize: 64 * 1024 * 1024 }, "maxBytes"],
+          [{ maxPayloadSize: 64 * 1024 * 1024 }, "maxPayloadSize"],
           [{ maxPayloadSize: 0 }, "maxPayloadSize"],
           [{ antiEntropy: { mode: "both" as never } }, "antiEntropy.mode"],
           [{ antiEntropy: { interval: 0 } }, "antiEntropy.interval"],
           [{ antiEntropy: { settling: "2 hours" } }, "antiEntropy.settling"],
           // with these values, nodes would forget rumors before anti-entropy can compare them
-          [{ retention: "1 second" }, "antiEntropy.settling"],
-          [{ antiEntropy: { interval: "1 minute" } }, "antiEntropy.settling"]
+          [{ retention: "1 second" }, "retention"],
+          [{ antiEntropy: { interval: "1 minute" } }, "antiEntropy.interval"]
         ] as const
       ) {
         const error = yield* Effect.flip(start(options))
         assert.deepInclude(error.reason, { _tag: "InvalidOption", option: `broadcast.${option}` })
       }
     }).pipe(Effect.scoped))
+
+  it("lets the default of dedupWindow follow a longer retention", () => {
+    const settingsOf = (broadcast: Options) =>
+      Simulation.runUnsafe(
+        { nodes: 1, gossip: { broadcast } },
+        (sim) => sim.on("n0", Broadcast.useSync(({ settings }) => settings))
+      )
+    assert.deepStrictEqual(settingsOf({ retention: 600_000 }), {
+      ...defaults,
+      retention: 600_000,
+      dedupWindow: 600_000
+    })
+    assert.strictEqual(settingsOf({ retention: 120_000 }).dedupWindow, 300_000)
+    assert.strictEqual(settingsOf({ retention: 120_000, dedupWindow: 180_000 }).dedupWindow, 180_000)
+  })
+
+  it.effect("starts with a long retention that comes from Config", () =>
+    Effect.flatMap(config.parse(ConfigProvider.fromUnknown({ retention: "1 hour" })), start))
+
+  it.effect("names the option that is set in Config, although Config fills in the defaults", () =>
+    Effect.gen(function*() {
+      const options = yield* config.parse(ConfigProvider.fromUnknown({ retention: "1 second" }))
+      const error = yield* Effect.flip(start(options))
+      assert.deepInclude(error.reason, { _tag: "InvalidOption", option: "broadcast.retention" })
+    }))
 
   it.effect("reads its options from Config", () =>
     Effect.gen(function*() {

@@ -111,7 +111,7 @@ describe("Swim", () => {
       }
       assert.deepInclude((yield* failure({ probeInterval: "400 millis" })).reason, {
         _tag: "InvalidOption",
-        option: "probeTimeout"
+        option: "probeInterval"
       })
       yield* Layer.build(Swim.layer({ probeInterval: "400 millis", probeTimeout: "100 millis" }))
     }))

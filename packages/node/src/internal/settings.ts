@@ -1,5 +1,4 @@
 /** Completes the options of `NodeGossip` from variables and defaults, and refuses unsafe combinations. */
-import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import { markAsUsed, OptionSchema, Variables } from "@effect-gossip/core/internal"
 import * as Lease from "@effect-gossip/core/lease/Lease"
@@ -7,14 +6,15 @@ import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import { Discovery } from "@effect-gossip/core/membership/Discovery"
 import { MembershipProtocol } from "@effect-gossip/core/membership/Membership"
 import { ReplicaStore } from "@effect-gossip/core/replication/ReplicaStore"
-import * as Replication from "@effect-gossip/core/replication/Replication"
 import { Transport } from "@effect-gossip/core/transport/Transport"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
+import * as SchemaAST from "effect/SchemaAST"
 import { SqlClient } from "effect/sql/SqlClient"
 import * as Struct from "effect/Struct"
 import { randomBytes } from "node:crypto"
@@ -56,16 +56,16 @@ const knownVariables = [...Object.keys(fields), "keys", "httpToken", "databaseUr
   .map((option) => Variables.nameOf(option))
   .concat(tlsVariables)
 
-const otherOptions: Record<Exclude<keyof Options, keyof Given>, true> = {
-  broadcast: true,
-  databaseUrl: true,
-  defectRetryPolicy: true,
-  httpToken: true,
-  keys: true,
-  metadata: true,
-  replication: true,
-  tls: true
+/** The options that `fields` lacks. Their schemas serve only to find unknown options: see {@link warnAboutUnknown}. */
+const otherFields: Record<Exclude<keyof Options, keyof Given>, Schema.Top> = {
+  ...Struct.pick(Gossip.Options.fields, ["broadcast", "defectRetryPolicy", "keys", "metadata", "replication"]),
+  databaseUrl: Schema.Unknown,
+  httpToken: Schema.Unknown,
+  tls: Schema.Struct(tlsFields)
 }
+
+/** The schemas of all options of `NodeGossip.layer`. */
+export const allFields: Record<string, Schema.Top> = { ...fields, ...otherFields }
 
 /**
  * The default port if the discovery is `seeds` or provided by the application. It is fixed, because the address of a
@@ -204,20 +204,37 @@ const asText = (value: unknown): string =>
   [value].flat().map((item) => Redacted.isRedacted(item) ? Redacted.value(item) : item).join()
 
 /**
- * Warns about each option that overrides an environment variable with a different value. Also warns about unknown
- * options, because `node main.ts` runs a program without checking its types.
+ * Warns about each option that the schema lacks, at any depth, such as `replication.antiEntropy.mod`. The compiler is
+ * not enough, because `node main.ts` runs a program without checking its types.
  */
-const checkOptions = Effect.fnUntraced(function*(known: object, options: object, group?: string) {
-  for (const [option, value] of Object.entries(options)) {
-    const [name, variable] = [group === undefined ? option : `${group}.${option}`, Variables.nameOf(option, group)]
-    if (!Object.hasOwn(known, option)) {
-      yield* Effect.logWarning(
-        `the option ${name} is unknown, and has no effect. Known: ${Object.keys(known).join(", ")}`
-      )
-      continue
+const warnAboutUnknown = Effect.fnUntraced(
+  function*(schema: SchemaAST.AST, options: unknown, path: ReadonlyArray<string> = []): Effect.fn.Return<void> {
+    // A record, such as `metadata`, has an index signature, and accepts every key.
+    const hasFixedKeys = SchemaAST.isObjects(schema) && schema.indexSignatures.length === 0
+    if (!hasFixedKeys || !Predicate.isObject(options)) return
+    const known = new Map(schema.propertySignatures.map(({ name, type }) => [String(name), type] as const))
+    for (const [option, value] of Object.entries(options)) {
+      const field = known.get(option)
+      if (field === undefined) {
+        const name = [...path, option].join(".")
+        yield* Effect.logWarning(
+          `the option ${name} is unknown, and has no effect. Known: ${[...known.keys()].join(", ")}`
+        )
+      } else {
+        yield* warnAboutUnknown(field, value, [...path, option])
+      }
     }
-    const hidden = value === undefined ? undefined : yield* Variables.text(variable)
+  }
+)
+
+/** Warns about each option that overrides an environment variable with a different value. */
+const warnAboutOverrides = Effect.fnUntraced(function*(known: object, options: object, group?: string) {
+  for (const [option, value] of Object.entries(options)) {
+    const variable = Variables.nameOf(option, group)
+    if (value === undefined || !Object.hasOwn(known, option)) continue
+    const hidden = yield* Variables.text(variable)
     if (hidden === undefined || hidden === asText(value)) continue
+    const name = group === undefined ? option : `${group}.${option}`
     yield* Effect.logWarning(`the variable ${variable} has no effect, because the program sets the option ${name}`)
   }
 })
@@ -233,10 +250,9 @@ const checkVariables = Effect.fnUntraced(function*(known: ReadonlyArray<string>)
 /** Returns the settings of a node. The client for `databaseUrl`, if there is one, lives until the scope closes. */
 export const read = Effect.fnUntraced(function*(options: Options) {
   yield* checkVariables(knownVariables)
-  yield* checkOptions({ ...fields, ...otherOptions }, options)
-  yield* checkOptions(tlsFields, options.tls ?? {}, "tls")
-  yield* checkOptions(Broadcast.Options.fields, options.broadcast ?? {}, "broadcast")
-  yield* checkOptions(Replication.Options.fields, options.replication ?? {}, "replication")
+  yield* warnAboutUnknown(Schema.Struct(allFields).ast, options)
+  yield* warnAboutOverrides(allFields, options)
+  yield* warnAboutOverrides(tlsFields, options.tls ?? {}, "tls")
   const given = yield* OptionSchema.decode(Given, yield* Variables.complete(fields, options))
   if (given.httpHost !== undefined && given.httpPort === undefined) {
     return yield* invalid("httpHost", "it has no effect without a port. Set GOSSIP_HTTP_PORT")

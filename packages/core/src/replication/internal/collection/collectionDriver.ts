@@ -38,6 +38,27 @@ const isName = Schema.is(CollectionName)
 /** Upper bound for the size of an entry without its key and value, in bytes. */
 const entryOverhead = 256
 
+/** Returns how many bytes a key and a value can have together in a message of this size. */
+const roomForEntry = (messageSize: number): number => maxEntrySize(messageSize - envelopeSize) - entryOverhead
+
+/**
+ * Explains that the largest entry of a collection does not fit into a message. Two options of the node limit the size
+ * of a message. The text names only those that are too low, because raising the other one would not help.
+ */
+const explainTooLarge = ({ node, settings }: ReplicaContext, { kind, limits }: OpenOptions): string => {
+  const entrySize = limits.maxKeySize + limits.maxValueSize
+  const tooLow = Object.entries({ "replication.maxChunk": settings.maxChunk, maxRequestSize: node.maxRequestSize })
+    .filter(([, size]) => roomForEntry(size) < entrySize)
+    .map(([option, size]) => `\`${option}\` from ${size} to at least ${size + entrySize - roomForEntry(size)} bytes`)
+  const valueLimit = `\`maxValueSize\` (${limits.maxValueSize} bytes)`
+  const entry = kind._tag === "lww"
+    ? `an entry with \`maxKeySize\` (${limits.maxKeySize} bytes) and ${valueLimit}`
+    : `a state with ${valueLimit}`
+  return `${entry} is too large for a message between nodes. Lower that size, or raise ${
+    tooLow.join(" and ")
+  } at all nodes`
+}
+
 /** Number of entries that are restored in one step, which takes a few milliseconds. */
 const maxRestored = 1024
 
@@ -100,11 +121,8 @@ export class CollectionDriver {
     const { kind, limits, publish, recovered } = options
     const { node, settings } = context
     if (!isName(name)) return `${JSON.stringify(name)} is not the name of a collection`
-    const most = maxEntrySize(Math.min(settings.maxChunk, node.maxRequestSize) - envelopeSize) - entryOverhead
-    if (limits.maxKeySize + limits.maxValueSize > most) {
-      return `a key of ${limits.maxKeySize} bytes and a value of ${limits.maxValueSize} bytes exceed ${most} bytes together: ` +
-        `raise \`maxChunk\`, or lower a limit`
-    }
+    const most = roomForEntry(Math.min(settings.maxChunk, node.maxRequestSize))
+    if (limits.maxKeySize + limits.maxValueSize > most) return explainTooLarge(context, options)
     const metadata = recovered?.metadata === undefined ? undefined : unpackMetadata(recovered.metadata)
     if (recovered?.metadata !== undefined && metadata === undefined) return `the stored metadata of ${name} is damaged`
     if (metadata !== undefined && metadata.isMap !== (kind._tag === "lww")) {

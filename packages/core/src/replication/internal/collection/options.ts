@@ -1,0 +1,48 @@
+/** The options in the definition of a map or a CRDT. */
+import * as Schema from "effect/Schema"
+import { maxStateSize } from "../../../crdt/Crdt.ts"
+import { duration, integer, withDefault } from "../../../internal/optionSchema.ts"
+import { defaultLimits } from "../model.ts"
+
+const kibibyte = 1024
+const mebibyte = 1024 * kibibyte
+
+const lifetimeBounds = { minimum: "1 millis", maximum: "3650 days", orInfinity: true } as const
+
+/** Limits and defaults of a map. All nodes should have the same settings. */
+export const MapOptions = Schema.Struct({
+  /**
+   * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
+   * has arrived so far. `Readiness` waits in both cases.
+   */
+  waitForSync: withDefault(Schema.Boolean, true),
+  /** Maximum size of an encoded key, 1 B to 64 KiB. Default: 1 KiB. */
+  maxKeySize: integer(defaultLimits.maxKeySize, { minimum: 1, maximum: 64 * kibibyte }),
+  /**
+   * Maximum size of an encoded value, 1 B to 1 MiB. Default: 256 KiB. The sum of `maxKeySize`, `maxValueSize` and 5 KiB
+   * must be at most `maxChunk` of `Replication.Options`, and at most `maxRequestSize` of the node. Otherwise the layer
+   * fails with `CollectionRefused`.
+   */
+  maxValueSize: integer(defaultLimits.maxValueSize, { minimum: 1, maximum: mebibyte }),
+  /** Maximum number of keys, 1 to 16,777,216. Tombstones count as well. Default: 1,000,000. */
+  maxKeys: integer(defaultLimits.maxKeys, { minimum: 1, maximum: 2 ** 24 }),
+  /** Maximum total size of all keys and values, 1 KiB to 64 GiB. Default: 256 MiB. */
+  maxBytes: integer(defaultLimits.maxBytes, { minimum: kibibyte, maximum: 64 * kibibyte * mebibyte }),
+  /** Time after which entries expire on all nodes: 1 ms to 10 years, or `Infinity`. Default: `Infinity`. */
+  timeToLive: duration(Infinity, lifetimeBounds)
+})
+
+/** Limits of a replicated data type. All nodes should have the same limits. */
+export const CrdtOptions = Schema.Struct({
+  /**
+   * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
+   * has arrived so far. `Readiness` waits in both cases.
+   */
+  waitForSync: withDefault(Schema.Boolean, true),
+  /**
+   * Maximum size of the encoded state, 1 KiB to 1 MiB. Default: 256 KiB. This size plus 5 KiB must be at most `maxChunk`
+   * of `Replication.Options`, and at most `maxRequestSize` of the node. Otherwise the layer fails with
+   * `CollectionRefused`.
+   */
+  maxValueSize: integer(256 * 1024, { minimum: 1024, maximum: maxStateSize })
+})

@@ -1,0 +1,103 @@
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Layer from "effect/Layer"
+import * as Redacted from "effect/Redacted"
+import * as Schema from "effect/Schema"
+import * as Address from "../src/Address.ts"
+import * as DirectMail from "../src/broadcast/DirectMail.ts"
+import * as DirectMailWithRepair from "../src/broadcast/DirectMailWithRepair.ts"
+import * as PushThenPull from "../src/broadcast/PushThenPull.ts"
+import * as RumorMongering from "../src/broadcast/RumorMongering.ts"
+import * as Crdt from "../src/crdt/Crdt.ts"
+import * as Gossip from "../src/Gossip.ts"
+import * as Lease from "../src/lease/Lease.ts"
+import * as ClusterBus from "../src/membership/ClusterBus.ts"
+import * as Heartbeat from "../src/membership/Heartbeat.ts"
+import * as Swim from "../src/membership/Swim.ts"
+import { PresenceOptions } from "../src/presence/internal/options.ts"
+import * as Presence from "../src/presence/Presence.ts"
+import { CrdtOptions, MapOptions } from "../src/replication/internal/collection/options.ts"
+import * as ReplicatedCrdt from "../src/replication/ReplicatedCrdt.ts"
+import * as ReplicatedMap from "../src/replication/ReplicatedMap.ts"
+import { TopicOptions } from "../src/topic/internal/options.ts"
+import * as Topic from "../src/topic/Topic.ts"
+import * as MemoryTransport from "../src/transport/MemoryTransport.ts"
+import * as SealedTransport from "../src/transport/SealedTransport.ts"
+import { assertBlames, optionValues } from "./support/optionValues.ts"
+
+interface Setup extends Pick<Simulation.Options, "gossip" | "protocol"> {
+  readonly layer?: Layer.Layer<never, { readonly message: string }, Simulation.Services>
+}
+
+const entry = { key: Schema.String, value: Schema.Int }
+const address = Address.fromStringUnsafe("10.0.0.1:7946")
+const keys = Redacted.make(btoa("k".repeat(32)))
+
+const topic = (options: object = {}) => {
+  class News extends Topic.Service<News>()("News", { payload: Schema.Int, ...options }) {}
+  return News.layer
+}
+
+const map = (options: object = {}) => {
+  class Prices extends ReplicatedMap.Service<Prices>()("Prices", { ...entry, ...options }) {}
+  return Prices.layer
+}
+
+const crdt = (options: object = {}) => {
+  class Visits extends ReplicatedCrdt.Service<Visits>()("Visits", { crdt: Crdt.PNCounter, ...options }) {}
+  return Visits.layer
+}
+
+const presence = (options: object = {}) => {
+  class Online extends Presence.Service<Online>()("Online", { ...entry, ...options }) {}
+  return Online.layer
+}
+
+const cronJob = (options: object) => {
+  const job = Lease.Lease.use((lease) => Effect.timeoutOption(lease.cron("job", "0 * * * *", Effect.void, options), 1))
+  return Layer.provide(Layer.effectDiscard(job), Lease.layer())
+}
+
+/** Starts a node. Returns the error, or `undefined` if the node has started. */
+const errorOf = (setup: Setup): string | undefined => {
+  const exit = Simulation.run({ nodes: 1, ...setup }, () => Effect.void)
+  return Exit.isFailure(exit) ? String(Cause.squash(exit.cause)) : undefined
+}
+
+describe("a node starts with each value in the range of an option, or the error names that option", () => {
+  const check = (subject: string, schema: Parameters<typeof optionValues>[0], setupOf: (options: object) => Setup) =>
+    it(subject, () => {
+      assert.isUndefined(errorOf(setupOf({})))
+      const values = optionValues(schema)
+      assert.isNotEmpty(values)
+      for (const value of values) {
+        const error = errorOf(setupOf(value.options))
+        if (error !== undefined) assertBlames(error, value)
+      }
+    })
+
+  // The features run too, because an option of the node can conflict with their defaults.
+  const features = Layer.mergeAll(topic(), map(), crdt(), presence(), Lease.layer())
+  check("the node", Gossip.Options, (gossip) => ({ gossip, layer: features }))
+
+  const parts = { Swim, Heartbeat, ClusterBus, DirectMail, DirectMailWithRepair, PushThenPull, RumorMongering }
+  for (const [name, part] of Object.entries(parts)) {
+    check(name, part.Options, (options) => ({ protocol: part.layer(options) }))
+  }
+  check("MemoryTransport", MemoryTransport.Options, (options) => ({
+    protocol: Layer.provide(MemoryTransport.layer({ address, ...options }), MemoryTransport.layerNetwork)
+  }))
+  check("SealedTransport", SealedTransport.Options, (options) => ({
+    protocol: SealedTransport.layer({ keys, ...options })
+  }))
+
+  check("a topic", TopicOptions, (options) => ({ layer: topic(options) }))
+  check("a map", MapOptions, (options) => ({ layer: map(options) }))
+  check("a CRDT", CrdtOptions, (options) => ({ layer: crdt(options) }))
+  check("presence", PresenceOptions, (options) => ({ layer: presence(options) }))
+  check("leases", Lease.Options, (options) => ({ layer: Lease.layer(options) }))
+  check("a cron job", Lease.CronOptions, (options) => ({ layer: cronJob(options) }))
+})
