@@ -13,6 +13,8 @@ class Users extends Presence.Service<Users>()("overload/Users", entries) {}
 
 const name = process.env["GOSSIP_NAME"]!
 const clusterSize = Number(process.env["PROCESSES"])
+/** The process begins to publish when the cluster has this many members. */
+const sizeForLoad = Number(process.env["PROCESSES_FOR_LOAD"])
 const messagesPerSecond = Number(process.env["MESSAGES_PER_SECOND"])
 
 /** Has a layer of its own, so that it also sees the deaths while the other layers are still starting. */
@@ -24,6 +26,7 @@ const PrintDeaths = Layer.effectDiscard(Effect.gen(function*() {
 }))
 
 const program = Effect.gen(function*() {
+  const membership = yield* Membership.Membership
   const news = yield* News
   yield* Effect.forkScoped(Stream.runDrain(news.messages))
   yield* (yield* Readiness.Readiness).await
@@ -31,9 +34,10 @@ const program = Effect.gen(function*() {
   yield* (yield* Settings).set(name, 1)
   yield* (yield* Users).track(name, 1)
   if (messagesPerSecond > 0) {
-    yield* news.publish("x".repeat(100)).pipe(Effect.delay(1000 / messagesPerSecond), Effect.forever, Effect.forkScoped)
+    const load = news.publish("x".repeat(100)).pipe(Effect.delay(1000 / messagesPerSecond), Effect.forever)
+    yield* Effect.forkScoped(Effect.andThen(membership.awaitMembers(sizeForLoad), load))
   }
-  yield* (yield* Membership.Membership).awaitMembers(clusterSize)
+  yield* membership.awaitMembers(clusterSize)
   yield* Console.log("ready")
   return yield* Effect.never
 })

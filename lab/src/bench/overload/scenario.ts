@@ -96,13 +96,17 @@ const main = Effect.gen(function*() {
   /** Starts a process on each of the hosts at the same time, and waits until all of them are ready. */
   const start = Effect.fnUntraced(function*(generation: string, hosts: ReadonlyArray<Machine>) {
     const earlier = yield* Effect.forEach(hosts, connectionsOf)
-    const clusterSize = String(running.size + hosts.length)
+    const sizes = {
+      PROCESSES: String(running.size + hosts.length),
+      // The old processes publish only when all of them run, so that their own start does not overload the core.
+      PROCESSES_FOR_LOAD: generation === "old" ? count : "1"
+    }
     const children = yield* Effect.forEach(
       hosts,
       Effect.fnUntraced(function*(machine, index) {
         const name = `${generation}${machines.indexOf(machine) + 1}`
         const command = ["taskset", "--cpu-list", core, process.execPath, program]
-        const child = yield* machine.enter(command, { ...env, GOSSIP_NAME: name, PROCESSES: clusterSize })
+        const child = yield* machine.enter(command, { ...env, ...sizes, GOSSIP_NAME: name })
         const added = { name, child, machine, earlierConnections: earlier[index]! }
         started.push(added)
         running.add(added)
