@@ -24,7 +24,7 @@ const flags = {
     Flag.withDescription(`Number of processes, ${limits.minimum} to ${limits.maximum}`),
     Flag.withDefault(8)
   ),
-  protocol: Flag.Literals("protocol", Protocols.names).pipe(
+  protocol: Flag.Literals("membership", Protocols.names).pipe(
     Flag.withAlias("p"),
     Flag.withDescription(`Default: ${Protocols.names[0]}`),
     // Give the default as an effect, because the help would otherwise repeat it, and exceed 80 columns.
@@ -80,7 +80,7 @@ ${Protocols.names.map((name) => `    ${name.padEnd(13)}${Protocols.get(name).abo
   Command.withExamples([
     { command: "demo", description: "Eight processes" },
     { command: "demo --nodes 20", description: "Twenty processes need only a few more rounds" },
-    { command: "demo --protocol cluster-bus", description: "The membership protocol of Redis Cluster" },
+    { command: "demo --membership cluster-bus", description: "The membership protocol of Redis Cluster" },
     { command: "demo --json 2> demo.log | jq .crashKnownByAllMs", description: "Prints one measurement" }
   ])
 )

@@ -47,7 +47,7 @@ describe.concurrent("the demo", () => {
           "--nodes",
           "3",
           "--json",
-          ...(protocol === "swim" ? [] : ["--protocol", protocol])
+          ...(protocol === "swim" ? [] : ["--membership", protocol])
         )
         const status = yield* example.ended
         const stderr = yield* example.stderr
@@ -136,7 +136,7 @@ describe("the command line of the demo", () => {
       ["--nodes", "31", "a whole number from 3 to 30"],
       ["--nodes", "x", "number"],
       ["--nodes", "3.5", "integer"],
-      ["--protocol", "paxos", Protocols.names[2]!]
+      ["--membership", "paxos", Protocols.names[2]!]
     ] as const
   ) {
     it.effect(`refuses ${flag} ${value}`, () =>
@@ -153,7 +153,7 @@ describe("the command line of the demo", () => {
       const { output } = yield* run("--help")
       for (
         const text of [
-          ...["--nodes", "3 to 30", "--protocol", "--json", "SIGKILL", "SIGSTOP", "SIGTERM", "Ctrl-C"],
+          ...["--nodes", "3 to 30", "--membership", "--json", "SIGKILL", "SIGSTOP", "SIGTERM", "Ctrl-C"],
           ...Protocols.names
         ]
       ) assert.include(output, text)

@@ -33,7 +33,7 @@ export const byLease: Version = {
 export const cluster = ({ layer }: Version) => ({
   nodes: names,
   gossip: { seeds: names },
-  protocol: Swim.layer({ reconnectInterval: "5 seconds" }),
+  parts: Swim.layer({ reconnectInterval: "5 seconds" }),
   layer,
   invariants: [neverTwo, oneAtLast],
   checkEvery: "200 millis" as const

@@ -59,7 +59,7 @@ const settings = Effect.gen(function*() {
   yield* expect("a wrong key", "WrongKey", /c uses the cluster key/)
   yield* restart({ env: { GOSSIP_CLUSTER: "other" } })
   yield* expect("a wrong cluster name", "WrongCluster", /c uses the cluster name "other"/)
-  yield* restart({ env: { GOSSIP_PROTOCOL: "heartbeat" } })
+  yield* restart({ env: { GOSSIP_MEMBERSHIP: "heartbeat" } })
   yield* expect("a wrong protocol", "WrongProtocol", /c uses the membership protocol Heartbeat/)
   yield* restart()
   yield* cluster.expectRecovery("with correct settings")

@@ -35,7 +35,7 @@ export const cluster: Omit<Simulation.RunOptions<Services, unknown>, "faults"> =
   nodes: 3,
   hosts: { "chat.local": ({ running }) => running },
   gossip: { seeds: ["chat.local"], keys: Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=") },
-  protocol: layerExitStatus,
+  parts: layerExitStatus,
   layer,
   minimumLogLevel: "Warn",
   invariants: [...Object.values(invariants), Invariant.noLeaks],

@@ -10,7 +10,7 @@ import { names } from "../slots.ts"
 export type Services = ClusterState | Keys
 export type Sim = Simulation.Simulation<Services>
 
-export const cluster = { nodes: names, gossip: { seeds: names }, protocol: () => layerBus, layer: layerNode }
+export const cluster = { nodes: names, gossip: { seeds: names }, parts: () => layerBus, layer: layerNode }
 
 export const send = (sim: Sim, name: string, command: string) => sim.peek(name, execute(command.split(" ")))
 

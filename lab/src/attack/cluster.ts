@@ -67,7 +67,7 @@ export class Cluster {
     return Simulation.runUnsafe({
       seed,
       nodes: honest,
-      protocol: () => frames.layer.pipe(Layer.provideMerge(defences(setting)), Layer.provide(wire.layer)),
+      parts: () => frames.layer.pipe(Layer.provideMerge(defences(setting)), Layer.provide(wire.layer)),
       layer: ({ name }) => {
         this.#received.set(name, { entries: new Map(), messages: [] })
         return application(this.#received.get(name)!)

@@ -16,7 +16,7 @@ const joinAndLeave = (name: Protocols.Name, count: number, seed: string) => {
   const fresh = Protocols.get(name).layer({})
   const old = prefilled(fresh, departed(count))
   return Simulation.runUnsafe(
-    { nodes: 5, seed, link: { latency: 1 }, protocol: (node) => node.name === "new" ? fresh : old },
+    { nodes: 5, seed, link: { latency: 1 }, parts: (node) => node.name === "new" ? fresh : old },
     Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* sim.advance("30 seconds")
       const idleBytes = yield* bytesDuring(sim, sim.advance("60 seconds"))

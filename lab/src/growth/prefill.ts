@@ -72,7 +72,7 @@ export const runFormed = <A, E, R = never, E2 = never>(
     {
       ...rest,
       ...(layer && { layer: inWaves(layer) }),
-      protocol,
+      parts: protocol,
       gossip: { seeds: [] },
       link: { latency: 1 },
       start: false

@@ -99,7 +99,7 @@ const count = (processes: number, seed: string) =>
       nodes: 1,
       atMost: 2000 * processes,
       seed,
-      protocol: Swim.layer(),
+      parts: Swim.layer(),
       gossip: { replication: { retention: "100 seconds" } },
       layer: Visits.layer
     },

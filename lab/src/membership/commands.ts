@@ -62,7 +62,7 @@ const check = (trial: Omit<Detection.Trial, "seed">, seed: string) =>
 const detection = Command.make(
   "detection",
   {
-    protocol: Flag.Literals("protocol", Protocols.names).pipe(
+    protocol: Flag.Literals("membership", Protocols.names).pipe(
       Flag.withDescription(
         `The protocol: ${Protocols.names.map((name) => `${name} (${Protocols.get(name).about})`).join(", ")}`
       ),

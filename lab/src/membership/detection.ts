@@ -152,7 +152,7 @@ export const observe = (trial: Trial): Observation =>
     nodes: trial.nodes,
     seed: trial.seed,
     link: { loss: trial.loss, latency: trial.latency },
-    protocol: Protocols.get(trial.protocol).layer(trial.settings),
+    parts: Protocols.get(trial.protocol).layer(trial.settings),
     atMost: "30 days",
     start: false,
     trace: true

@@ -87,7 +87,7 @@ const trace = (protocol: Protocols.Name, seed: string): ReadonlyArray<string> =>
     nodes: ["a", "b", "c"],
     seed,
     start: false,
-    protocol: ({ name }) => Layer.merge(Protocols.get(protocol).layer({}), observed(name))
+    parts: ({ name }) => Layer.merge(Protocols.get(protocol).layer({}), observed(name))
   }, (sim) =>
     Effect.gen(function*() {
       yield* sim.start("a")
@@ -151,7 +151,7 @@ const trace = (protocol: Protocols.Name, seed: string): ReadonlyArray<string> =>
 export const command = Command.make(
   "trace",
   {
-    protocol: Flag.Literals("protocol", Protocols.names).pipe(
+    protocol: Flag.Literals("membership", Protocols.names).pipe(
       Flag.withDescription("The membership protocol"),
       Flag.withDefault(Protocols.names[0])
     ),
@@ -169,7 +169,7 @@ export const command = Command.make(
   Command.withDescription("The messages of a membership protocol, while a node joins and crashes"),
   Command.withExamples([
     {
-      command: "lab trace --protocol cluster-bus",
+      command: "lab trace --membership cluster-bus",
       description: "The handshake MEET, PONG, PING, and then PFAIL and FAIL"
     }
   ])

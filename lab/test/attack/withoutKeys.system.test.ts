@@ -47,7 +47,7 @@ for (const [title, layer] of Object.entries(protocols)) {
       Simulation.runUnsafe({
         nodes: [...honest, "thief", "late"],
         start: false,
-        protocol: layer
+        parts: layer
       }, (sim) =>
         Effect.gen(function*() {
           for (const name of honest) yield* sim.start(name)

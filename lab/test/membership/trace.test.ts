@@ -29,7 +29,7 @@ describe("pnpm lab trace", { tags: "pinned-seed" }, () => {
   for (const [protocol, expected] of Object.entries(steps)) {
     it.live(`shows the steps of ${protocol} in their order`, () =>
       Effect.gen(function*() {
-        const { stdout } = yield* runCommand("trace", "--protocol", protocol)
+        const { stdout } = yield* runCommand("trace", "--membership", protocol)
         assert.match(stdout, /^\w+: node c joins.*\nRead downwards[^]*seconds +nodes/)
         assert.match(stdout, new RegExp(expected.map((step) => step.replace(".", "\\.")).join("[^]*")))
         assert.notMatch(stdout, /\nc crashes[^]*c →/)

@@ -21,7 +21,7 @@ const run = <E>(test: (sim: Sim, lines: Array<string>) => Effect.Effect<void, E>
       ...options,
       seed: 1,
       minimumLogLevel: "Info",
-      protocol: Layer.merge(Swim.layer(), Logger.layer([])),
+      parts: Layer.merge(Swim.layer(), Logger.layer([])),
       layer: Layer.provide(options.layer, logger)
     },
     (sim) => Effect.andThen(sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" }), test(sim, lines))

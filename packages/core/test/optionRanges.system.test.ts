@@ -28,7 +28,7 @@ import * as MemoryTransport from "../src/transport/MemoryTransport.ts"
 import * as SealedTransport from "../src/transport/SealedTransport.ts"
 import { assertBlames, optionValues } from "./support/optionValues.ts"
 
-interface Setup extends Pick<Simulation.Options, "gossip" | "protocol"> {
+interface Setup extends Pick<Simulation.Options, "gossip" | "parts"> {
   readonly layer?: Layer.Layer<never, { readonly message: string }, Simulation.Services>
 }
 
@@ -85,13 +85,13 @@ describe("a node starts with each value in the range of an option, or the error 
 
   const parts = { Swim, Heartbeat, ClusterBus, DirectMail, DirectMailWithRepair, PushThenPull, RumorMongering }
   for (const [name, part] of Object.entries(parts)) {
-    check(name, part.Options, (options) => ({ protocol: part.layer(options) }))
+    check(name, part.Options, (options) => ({ parts: part.layer(options) }))
   }
   check("MemoryTransport", MemoryTransport.Options, (options) => ({
-    protocol: Layer.provide(MemoryTransport.layer({ address, ...options }), MemoryTransport.layerNetwork)
+    parts: Layer.provide(MemoryTransport.layer({ address, ...options }), MemoryTransport.layerNetwork)
   }))
   check("SealedTransport", SealedTransport.Options, (options) => ({
-    protocol: SealedTransport.layer({ keys, ...options })
+    parts: SealedTransport.layer({ keys, ...options })
   }))
 
   check("a topic", TopicOptions, (options) => ({ layer: topic(options) }))

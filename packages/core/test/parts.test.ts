@@ -200,7 +200,7 @@ describe("a part that nothing uses", () => {
   it.effect("does not include the default protocol of a simulation", () =>
     Effect.gen(function*() {
       const { Log, names } = recorder()
-      const options = { nodes: 1, seed: 1, protocol: ClusterBus.layer(), layer: DirectMail.layer() }
+      const options = { nodes: 1, seed: 1, parts: ClusterBus.layer(), layer: DirectMail.layer() }
       yield* Effect.provide(Simulation.runEffect({ ...options, minimumLogLevel: "Warn" }, () => Effect.void), Log)
       assert.deepStrictEqual(names, ["DirectMail"])
     }))

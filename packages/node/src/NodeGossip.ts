@@ -118,8 +118,8 @@ export interface Options<
    * `key` and `ca`.
    */
   readonly tls?: Partial<Pick<TlsTransport.Options, "cert" | "key" | "ca" | "verifyNames">> | undefined
-  /** The membership protocol. Default: `swim`. */
-  readonly protocol?: "swim" | "heartbeat" | "cluster-bus" | undefined
+  /** The protocol that tracks the members and detects their failures. Default: `swim`. */
+  readonly membership?: "swim" | "heartbeat" | "cluster-bus" | undefined
   /**
    * The store for `Lease.layer`. With `sql`, the layer requires a `SqlClient` unless there is a `databaseUrl`. With
    * `byo`, it requires a `LeaseStore`.

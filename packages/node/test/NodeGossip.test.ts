@@ -45,7 +45,7 @@ describe("on one machine", () => {
   for (const protocol of ["swim", "heartbeat", "cluster-bus"] as const) {
     it.live(`three nodes that start together share their members and leases: ${protocol}`, () =>
       Effect.gen(function*() {
-        const node = start(withLeases(Node({ cluster: protocol, protocol })))
+        const node = start(withLeases(Node({ cluster: protocol, membership: protocol })))
         const nodes = yield* Effect.replicateEffect(node, 3, { concurrency: 3 })
         for (const { membership } of nodes) yield* membership.awaitMembers(3)
         assert.deepStrictEqual((yield* Effect.forEach(nodes, acquire, { concurrency: 3 })).flat(), ["job"])
@@ -130,7 +130,7 @@ describe("variables", () => {
       assert.deepStrictEqual(lines, [
         "the variable GOSSIP_CLUSTER has no effect, because the program sets the option cluster",
         `a listens at ${(yield* membership.self).address} `
-        + "(cluster: shop, protocol: swim, protection: key, discovery: seeds, leases: none, store: memory)"
+        + "(cluster: shop, membership: swim, protection: key, discovery: seeds, leases: none, store: memory)"
       ])
     }))
 
@@ -300,7 +300,7 @@ describe("with other discovery", () => {
     Effect.gen(function*() {
       const Parts = Layer.mergeAll(Discovery.layerEffect(Effect.succeed([])), Heartbeat.layer(), LeaseStore.layerMemory)
       const node = yield* start(Layer.provide(withLeases(Node(loopback)), Parts), { NODE_ENV: "production" })
-      assert.include(node.lines.join(), "protocol: custom, protection: none, discovery: custom, leases: custom")
+      assert.include(node.lines.join(), "membership: custom, protection: none, discovery: custom, leases: custom")
       assert.deepStrictEqual(yield* acquire(node), ["job"])
     }))
 
@@ -313,8 +313,8 @@ describe("with other discovery", () => {
 
   it.live("refuses a variable that a provided layer would override", () =>
     Effect.gen(function*() {
-      const message = yield* refusal(Layer.provide(Node(), Heartbeat.layer()), { GOSSIP_PROTOCOL: "swim" })
-      assert.include(message, "protocol: a layer provides")
+      const message = yield* refusal(Layer.provide(Node(), Heartbeat.layer()), { GOSSIP_MEMBERSHIP: "swim" })
+      assert.include(message, "membership: a layer provides")
     }))
 
   const WithoutLeases = Node({ ...loopback, discovery: "seeds" })

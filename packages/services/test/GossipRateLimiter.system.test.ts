@@ -73,7 +73,7 @@ for (const [title, nodes, protocol, operations] of deploys) {
 
   it.simulation(
     `each check counts exactly once during ${title}`,
-    { nodes, layer: Layer.provide(Layer.effectDiscard(Effect.forkScoped(load)), layer), protocol: protocol.layer() },
+    { nodes, layer: Layer.provide(Layer.effectDiscard(Effect.forkScoped(load)), layer), parts: protocol.layer() },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
       yield* Effect.forEach(operations, sim.perform)

@@ -134,7 +134,7 @@ const round = (limit: number) =>
 for (const [title, nodes, protocol, operations] of deploys) {
   it.simulation(
     `counts survive ${title}`,
-    { nodes, layer, protocol: protocol.layer() },
+    { nodes, layer, parts: protocol.layer() },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("5 seconds")
       yield* sim.on("n0", round(2))

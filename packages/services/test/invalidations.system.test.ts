@@ -127,7 +127,7 @@ for (
 ) {
   it.simulation(
     `${name}: a publisher is cut off, changes data after ${delay}, and dies`,
-    { ...pair, protocol: { ClusterBus, Heartbeat, Swim }[name].layer() },
+    { ...pair, parts: { ClusterBus, Heartbeat, Swim }[name].layer() },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
       yield* sim.partition(["n0"])
@@ -196,7 +196,7 @@ for (const [name, protocol] of Object.entries({ ClusterBus, Heartbeat, Swim })) 
   ) {
     it.simulation(
       `${name}: ${title}`,
-      { nodes: 3, layer: app(memory), protocol: protocol.layer() },
+      { nodes: 3, layer: app(memory), parts: protocol.layer() },
       Effect.fnUntraced(function*(sim) {
         yield* sim.advance("10 seconds")
         yield* sim.inject(fault)
@@ -262,7 +262,7 @@ const defective = Layer.effect(
 for (const [writer, reader] of [["n0", "n1"], ["n1", "n0"]] as const) {
   it.simulation(
     `an invalidation of ${writer} survives defects at n1`,
-    { ...pair, protocol: defective, allowDefects: true },
+    { ...pair, parts: defective, allowDefects: true },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
       yield* sim.on(reader, get())

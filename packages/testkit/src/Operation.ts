@@ -127,7 +127,7 @@ export const isOperation = (element: { readonly _tag: string }): element is Oper
  */
 export interface DeployOptions extends At {
   /**
-   * Version of the new processes, a whole number. The options `layer`, `gossip` and `protocol` of the simulation get it
+   * Version of the new processes, a whole number. The options `layer`, `gossip` and `parts` of the simulation get it
    * as `node.version`. Default: the version of the last deploy, or 1.
    */
   readonly version?: number | undefined

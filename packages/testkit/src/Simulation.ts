@@ -101,10 +101,10 @@ export interface Options<R = never, E = never> {
     | ((node: SimulatedNode, index: number) => Partial<Gossip.Options<Gossip.Choice, Gossip.Choice>>)
     | undefined
   /**
-   * Layers provided to `Gossip.layer`, such as `Swim.layer()`, `DirectMail.layer()` or `SealedTransport.layer(…)`. If
-   * you pass a function, it is called for each new process.
+   * Layers that replace parts of the node, such as `Swim.layer()`, `DirectMail.layer()` or `SealedTransport.layer(…)`.
+   * If you pass a function, it is called for each new process.
    */
-  readonly protocol?: ProtocolLayer | ((node: SimulatedNode, index: number) => ProtocolLayer) | undefined
+  readonly parts?: Parts | ((node: SimulatedNode, index: number) => Parts) | undefined
   /** Your application. The layer is built again each time a node starts. */
   readonly layer?:
     | Layer.Layer<R, E, Services>
@@ -140,7 +140,7 @@ export interface Options<R = never, E = never> {
  * @category options
  * @since 0.1.0
  */
-export type ProtocolLayer = Layer.Layer<
+export type Parts = Layer.Layer<
   never,
   GossipError | TransportError,
   Transport | LeaseStore | KeyValueStore.KeyValueStore
@@ -256,7 +256,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
  * Services of every node: those of `Gossip.layer`, a `KeyValueStore` on the node's simulated disk, and the shared
  * `LeaseStore`.
  *
- * `PhiDetector` and `Quorum` exist only if the option `protocol` provides them.
+ * `PhiDetector` and `Quorum` exist only if the option `parts` provides them.
  *
  * @category models
  * @since 0.1.0

@@ -83,7 +83,7 @@ describe("completeness", () => {
 
   it("completeness is violated if a crash is not detected in time", () => {
     assert.match(
-      violated({ invariants, faults, protocol: asleep })!,
+      violated({ invariants, faults, parts: asleep })!,
       /^invariant "completeness" is violated after 25(\.\d+)? s: n0 still sees n2 as alive$/
     )
   })
@@ -97,9 +97,9 @@ describe("accuracy", () => {
   })
 
   it("accuracy is violated if the two sides of a partition do not see each other again in time", () => {
-    const protocol = Swim.layer({ reconnectInterval: "24 hours" })
+    const parts = Swim.layer({ reconnectInterval: "24 hours" })
     assert.match(
-      violated({ faults, protocol, invariants: [MembershipInvariants.accuracy({ within: "70 seconds" })] })!,
+      violated({ faults, parts, invariants: [MembershipInvariants.accuracy({ within: "70 seconds" })] })!,
       /^invariant "accuracy" is violated after 165(\.\d+)? s: n. sees n. as dead$/
     )
   })
@@ -165,10 +165,10 @@ describe("bystanders", () => {
 
 describe("convergence", () => {
   it("convergence is violated if nodes see different members", () => {
-    const protocol = Swim.layer({ probeInterval: "1 hour", syncInterval: "24 hours" })
+    const parts = Swim.layer({ probeInterval: "1 hour", syncInterval: "24 hours" })
     assert.match(
       violated({
-        protocol,
+        parts,
         gossip: (_, index) => index === 2 ? { seeds: ["n2"] } : {},
         invariants: [MembershipInvariants.convergence({ within: "10 seconds" })]
       })!,

@@ -116,7 +116,7 @@ describe("Simulation", () => {
 
   it("runs the given membership protocol", () => {
     Simulation.runUnsafe(
-      { nodes: 2, protocol: Swim.layer({ probeInterval: "100 millis", probeTimeout: "50 millis" }) },
+      { nodes: 2, parts: Swim.layer({ probeInterval: "100 millis", probeTimeout: "50 millis" }) },
       (
         sim
       ) =>
@@ -171,8 +171,8 @@ describe("Simulation", () => {
 
   it("takes the options of a node that asks for a store, and a store on the simulated disk", () => {
     const options = { nodes: 1, gossip: { store: "byo" } } as const
-    const protocol = ReplicaStore.layerKeyValueStore()
-    assert.isTrue(Exit.isSuccess(Simulation.run({ ...options, protocol }, () => Effect.void)))
+    const parts = ReplicaStore.layerKeyValueStore()
+    assert.isTrue(Exit.isSuccess(Simulation.run({ ...options, parts }, () => Effect.void)))
     assert.isTrue(Exit.isFailure(Simulation.run(options, () => Effect.void)))
   })
 

@@ -100,7 +100,7 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
       // any node can be killed, so the seeds are whichever nodes run
       hosts: { playground: ({ running }) => running.slice(0, 3) },
       gossip: { seeds: ["playground"], ...!showsCrash && { broadcast: Methods.broadcast(settings) } },
-      protocol: showsCrash
+      parts: showsCrash
         ? () => protocols[settings.detector]()
         : Layer.merge(Swim.layer(), Methods.layer(settings, () => watcher?.isRepairing === true)),
       layer: (_, node) => Layer.provideMerge(Layer.merge(subscriber(node), observer(node)), News.layer)

@@ -96,13 +96,13 @@ describe("Broadcast", () => {
 
   it("uses the provided strategy, or else direct mail with repair", () => {
     for (
-      const [protocol, name] of [
+      const [parts, name] of [
         [undefined, "direct-mail-with-repair"],
         [DirectMail.layer(), "direct-mail"],
         [PushThenPull.layer(), "push-then-pull"]
       ] as const
     ) {
-      Simulation.runUnsafe({ nodes: 3, protocol, layer: topics }, (sim) =>
+      Simulation.runUnsafe({ nodes: 3, parts, layer: topics }, (sim) =>
         Effect.gen(function*() {
           yield* agree(sim)
           yield* publish(sim, "n0", 1)
@@ -138,9 +138,9 @@ describe("Broadcast", () => {
         }
       }))
     )
-    const protocol = Layer.mergeAll(own, PeerSelection.layerRing)
+    const parts = Layer.mergeAll(own, PeerSelection.layerRing)
     Simulation.runUnsafe(
-      { nodes: 5, protocol, layer: topics, gossip: { seeds: ["n1"] } },
+      { nodes: 5, parts, layer: topics, gossip: { seeds: ["n1"] } },
       (sim) =>
         Effect.gen(function*() {
           yield* agree(sim)
@@ -233,9 +233,9 @@ describe("Broadcast", () => {
   })
 
   it("does not repair losses if anti-entropy is off", () => {
-    const protocol = Layer.merge(DirectMail.layer(), Swim.layer({ probeTimeout: "200 millis" }))
+    const parts = Layer.merge(DirectMail.layer(), Swim.layer({ probeTimeout: "200 millis" }))
     const broadcast = { antiEntropy: { mode: "off" } } as const
-    Simulation.runUnsafe({ nodes: 3, protocol, gossip: { broadcast }, layer: topics }, (sim) =>
+    Simulation.runUnsafe({ nodes: 3, parts, gossip: { broadcast }, layer: topics }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const [first, second] = [yield* collect(sim, "n1"), yield* collect(sim, "n2")]
@@ -254,7 +254,7 @@ describe("Broadcast", () => {
     it("the node restarts, the current publisher fails with Broken, and all streams continue", () => {
       const layer = Layer.mergeAll(Numbers.layer.pipe(Layer.provide(breaking)), Others.layer)
       Simulation.runUnsafe(
-        { nodes: 3, allowDefects: true, protocol: breaking, layer },
+        { nodes: 3, allowDefects: true, parts: breaking, layer },
         (sim) =>
           Effect.gen(function*() {
             yield* agree(sim)
@@ -283,7 +283,7 @@ describe("Broadcast", () => {
         {
           nodes: 2,
           allowDefects: true,
-          protocol: breaking,
+          parts: breaking,
           layer: topics,
           gossip: { defectRetryPolicy: Schedule.recurs(0) }
         },

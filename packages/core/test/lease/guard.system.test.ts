@@ -118,7 +118,7 @@ it("only warns of a rival after its first minute", () => {
     nodes: 2,
     minimumLogLevel: "Warn",
     faults: [Fault.partition(["n1"], { for: "70 seconds" })],
-    protocol: logger,
+    parts: logger,
     layer: otherStore
   }, (sim) =>
     Effect.gen(function*() {

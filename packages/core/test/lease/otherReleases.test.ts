@@ -16,7 +16,7 @@ type Sim = Simulation.Simulation<Lease.Lease>
 
 const simulate = (nodes: number, program: (sim: Sim) => Effect.fn.Return<void, Error>) =>
   Simulation.runUnsafe(
-    { nodes, layer: Lease.layer(), protocol: Layer.merge(Swim.layer(), StoreDiscovery.layer) },
+    { nodes, layer: Lease.layer(), parts: Layer.merge(Swim.layer(), StoreDiscovery.layer) },
     (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
   )
 

@@ -120,7 +120,7 @@ describe.each([1100, 1400])("a lease store whose calls take %d ms", (millis) => 
       yield* hold(sim, "m0")
     }, {
       gossip: { seeds: [] },
-      protocol: Layer.merge(Swim.layer(), Layer.provide(StoreDiscovery.layer, slowStore(latency)))
+      parts: Layer.merge(Swim.layer(), Layer.provide(StoreDiscovery.layer, slowStore(latency)))
     }))
 })
 

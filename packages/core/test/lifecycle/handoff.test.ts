@@ -10,10 +10,10 @@ const link = { bandwidth: 1_000_000 }
 const errorsOf = (lines: ReadonlyArray<string>) => lines.filter((line) => line.startsWith("Error"))
 
 describe("a leaving node", () => {
-  for (const [name, protocol] of Object.entries(protocols)) {
+  for (const [name, parts] of Object.entries(protocols)) {
     it(`hands off a write from before its join, with ${name}`, () =>
       run(
-        { nodes: 1, layer, protocol },
+        { nodes: 1, layer, parts },
         Effect.fnUntraced(function*(sim, lines) {
           yield* sim.join("command")
           yield* sim.on("command", fill(1))
@@ -209,14 +209,14 @@ describe("a leaving node", () => {
     })
   })
 
-  for (const [name, protocol] of Object.entries(protocols)) {
+  for (const [name, parts] of Object.entries(protocols)) {
     it.effect(`syncs and closes without an advance of TestClock, with ${name}`, () =>
       Effect.gen(function*() {
         const start = Effect.fnUntraced(function*(host: number) {
           const scope = yield* Scope.fork(yield* Effect.scope)
           const transport = MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${host}:1`) })
           const gossip = Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"] })
-          const node = layer.pipe(Layer.provide(gossip), Layer.provide([protocol, transport]), Layer.fresh)
+          const node = layer.pipe(Layer.provide(gossip), Layer.provide([parts, transport]), Layer.fresh)
           return {
             on: Effect.provideContext(yield* Layer.buildWithScope(node, scope)),
             stop: Scope.close(scope, Exit.void)

@@ -19,7 +19,7 @@ const deploy = (options: Options, test: (sim: Sim) => Effect.fn.Return<void, Cau
       nodes: [...old, "a", "b"],
       start: false,
       gossip,
-      protocol: StoreDiscovery.layer,
+      parts: StoreDiscovery.layer,
       layer: Carts.layer,
       ...options
     },
@@ -55,7 +55,7 @@ describe("a new node, while the store shows that the cluster runs", () => {
   for (const [name, membership] of Object.entries(protocols)) {
     for (const [blocked, firewall] of [["all traffic", Fault.partition], ["TCP", Fault.blockTcp]] as const) {
       it(`is not ready while a firewall blocks ${blocked}, with ${name}`, () =>
-        deploy({ protocol: Layer.merge(membership, StoreDiscovery.layer) }, function*(sim) {
+        deploy({ parts: Layer.merge(membership, StoreDiscovery.layer) }, function*(sim) {
           yield* sim.inject(firewall(["a"]))
           yield* sim.start("a")
           yield* assertUnready(sim, ["a"], 15)
@@ -96,9 +96,9 @@ describe("a new node, while the store shows that the cluster runs", () => {
       }))
     )
     let address: Simulation.SimulatedNode["address"]
-    const protocol = () => Shared
+    const parts = () => Shared
     return run(
-      { nodes: ["old", "a"], start: false, gossip, protocol, layer: Carts.layer },
+      { nodes: ["old", "a"], start: false, gossip, parts, layer: Carts.layer },
       Effect.fnUntraced(function*(sim) {
         address = sim.nodes[1]!.address
         yield* sim.partition(["a"])
@@ -143,7 +143,7 @@ describe("a new node, while the store shows that the cluster runs", () => {
       {
         nodes: old,
         gossip,
-        protocol: StoreDiscovery.layer,
+        parts: StoreDiscovery.layer,
         layer: ({ name }) => name === "a" ? Carts.layer : Layer.empty as unknown as typeof Carts.layer
       },
       Effect.fnUntraced(function*(sim) {
@@ -199,9 +199,9 @@ describe("a new node, while the store shows that the cluster runs", () => {
         compareAndSet: (...write) => Effect.delay(store.compareAndSet(...write), 2300)
       }))
     )
-    const protocol: Options["protocol"] = ({ name }) =>
+    const parts: Options["parts"] = ({ name }) =>
       name === "a" ? StoreDiscovery.layer : Layer.provide(StoreDiscovery.layer, Slow)
-    return deploy({ protocol }, function*(sim) {
+    return deploy({ parts }, function*(sim) {
       yield* sim.advance("5 seconds")
       yield* sim.partition(["a"])
       yield* sim.start("a")
@@ -242,7 +242,7 @@ describe("a new node, while the store shows that the cluster runs", () => {
       {
         nodes: old,
         gossip,
-        protocol: StoreDiscovery.layer,
+        parts: StoreDiscovery.layer,
         layer: ({ name }) => name === "a" ? Carts.layer : Closed
       },
       Effect.fnUntraced(function*(sim) {
@@ -259,12 +259,12 @@ describe("a node without `Gossip.provideNode`", () => {
   const Late = Layer.provideMerge(Carts.layer, Layer.effectDiscard(Effect.sleep("20 seconds")))
   /** The node `a` is plain, so it is ready long before it opens its map. */
   const slow: Options = {
-    protocol: ({ name }) => name === "a" ? Plain : StoreDiscovery.layer,
+    parts: ({ name }) => name === "a" ? Plain : StoreDiscovery.layer,
     layer: ({ name }) => name === "a" ? Late : Carts.layer
   }
 
   it("is a proof that the cluster runs", () =>
-    deploy({ protocol: ({ name }) => old.includes(name) ? Plain : StoreDiscovery.layer }, function*(sim) {
+    deploy({ parts: ({ name }) => old.includes(name) ? Plain : StoreDiscovery.layer }, function*(sim) {
       yield* sim.partition(["a"])
       yield* sim.start("a")
       yield* assertUnready(sim, ["a"], 15)
@@ -297,7 +297,7 @@ describe("a node without `Gossip.provideNode`", () => {
 
   it("does not wait for a node that has left, but still runs", () =>
     run(
-      { nodes: 3, gossip, protocol: Plain, layer: Layer.empty },
+      { nodes: 3, gossip, parts: Plain, layer: Layer.empty },
       Effect.fnUntraced(function*(sim) {
         yield* sim.advance("3 seconds")
         yield* sim.on("n1", Membership.Membership.use(({ leave }) => leave))
@@ -307,7 +307,7 @@ describe("a node without `Gossip.provideNode`", () => {
 
   it("names only the unreachable nodes while a new collection waits", () =>
     run(
-      { nodes: 3, gossip, protocol: Plain, layer: Layer.empty },
+      { nodes: 3, gossip, parts: Plain, layer: Layer.empty },
       Effect.fnUntraced(function*(sim) {
         yield* sim.advance("3 seconds")
         yield* sim.partition(["n2"])
@@ -318,7 +318,7 @@ describe("a node without `Gossip.provideNode`", () => {
 
   it("opens a new collection together with other such nodes", () =>
     run(
-      { nodes: 3, gossip, protocol: Plain, layer: Late },
+      { nodes: 3, gossip, parts: Plain, layer: Late },
       Effect.fnUntraced(function*(sim) {
         for (const { name } of sim.nodes) yield* untilReady(sim, name, 2000)
       })
@@ -328,7 +328,7 @@ describe("a node without `Gossip.provideNode`", () => {
 describe("nodes that have never been ready", () => {
   it("do not wait for each other for longer than `joinTimeout`", () =>
     run(
-      { nodes: 2, start: false, gossip, protocol: StoreDiscovery.layer, layer: Layer.effectDiscard(stayUnready) },
+      { nodes: 2, start: false, gossip, parts: StoreDiscovery.layer, layer: Layer.effectDiscard(stayUnready) },
       Effect.fnUntraced(function*(sim) {
         yield* sim.partition(["n0"])
         yield* Effect.forEach(["n0", "n1"], (name) => sim.start(name))

@@ -11,11 +11,11 @@ const ready = Readiness.Readiness.use((readiness) => readiness.await)
 const isReady = Readiness.Readiness.use((readiness) => readiness.isReady)
 const environment = Layer.merge(MemoryTransport.layerNetwork, Logger.layer([]))
 
-describe.each(Object.entries(protocols))("under TestClock and without the testkit, nodes with %s", (name, protocol) => {
+describe.each(Object.entries(protocols))("under TestClock and without the testkit, nodes with %s", (name, parts) => {
   const start = (host: number, keys?: Gossip.Options["keys"]) =>
     Layer.merge(Carts.layer, Online.layer).pipe(
       Layer.provideMerge(Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:1"], keys })),
-      Layer.provide([protocol, MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${host}:1`) })]),
+      Layer.provide([parts, MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${host}:1`) })]),
       Layer.fresh,
       Layer.build,
       Effect.map((context) => Effect.provideContext(context))

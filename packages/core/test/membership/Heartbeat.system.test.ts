@@ -18,7 +18,7 @@ describe("a cluster with Heartbeat", () => {
         nodes: options.nodes,
         seed: options.seed,
         link: { loss: options.loss },
-        protocol: Heartbeat.layer(),
+        parts: Heartbeat.layer(),
         trace: true,
         atMost: "1 hour"
       },
@@ -61,7 +61,7 @@ describe("a cluster with Heartbeat", () => {
     const exploration = Simulation.explore({
       nodes: 5,
       seeds: 4,
-      protocol: Heartbeat.layer(),
+      parts: Heartbeat.layer(),
       invariants: Invariant.membership({ within: bounds(5).detection })
     })
     assert.strictEqual(exploration._tag, "Held", exploration._tag === "Broken" ? exploration.problem : undefined)
@@ -69,7 +69,7 @@ describe("a cluster with Heartbeat", () => {
 
   it("sends at most two full datagrams per second, whatever the cluster size", () => {
     const bytes = (nodes: number) =>
-      Simulation.runUnsafe({ nodes, protocol: Heartbeat.layer(), atMost: "1 hour" }, (sim) =>
+      Simulation.runUnsafe({ nodes, parts: Heartbeat.layer(), atMost: "1 hour" }, (sim) =>
         Effect.gen(function*() {
           yield* sim.advance("30 seconds")
           const before = sim.network.totals()

@@ -192,7 +192,7 @@ describe("Membership", () => {
 
   behaviour("a partition that lasts longer than `deadRetention` heals through the seeds", {
     nodes: 4,
-    protocol: Swim.layer({ deadRetention: "30 seconds" })
+    parts: Swim.layer({ deadRetention: "30 seconds" })
   }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
@@ -205,7 +205,7 @@ describe("Membership", () => {
 
   behaviour("dead members are reaped after the retention, and do not come back", {
     nodes: 5,
-    protocol: Swim.layer({ deadRetention: "30 seconds" })
+    parts: Swim.layer({ deadRetention: "30 seconds" })
   }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)

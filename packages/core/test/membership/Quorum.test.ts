@@ -4,7 +4,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 
-const options = { protocol: ClusterBus.layer({ nodeTimeout: "2 seconds" }) }
+const options = { parts: ClusterBus.layer({ nodeTimeout: "2 seconds" }) }
 
 const stateOf = (sim: Simulation.Simulation, name: string) =>
   sim.on(name, ClusterBus.Quorum.use((quorum) => quorum.state))
@@ -46,8 +46,8 @@ describe("Quorum", () => {
   })
 
   it("emits a change when a dead voter is forgotten, even if the node knows the voter only from an update about its death", () => {
-    const protocol = ClusterBus.layer({ nodeTimeout: "2 seconds", deadRetention: "30 seconds" })
-    Simulation.runUnsafe({ nodes: 4, ...options, protocol }, (sim) =>
+    const parts = ClusterBus.layer({ nodeTimeout: "2 seconds", deadRetention: "30 seconds" })
+    Simulation.runUnsafe({ nodes: 4, ...options, parts }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.crash("n3")
@@ -76,7 +76,7 @@ describe("Quorum", () => {
       {
         nodes: 4,
         ...options,
-        protocol: ClusterBus.layer({ nodeTimeout: "2 seconds", votes: false })
+        parts: ClusterBus.layer({ nodeTimeout: "2 seconds", votes: false })
       },
       (sim) =>
         Effect.gen(function*() {

@@ -22,7 +22,7 @@ interface Tested {
    * Options for searches with random faults: the protocol with more frequent reconnect attempts, and the maximum time
    * from the last fault until all nodes agree.
    */
-  readonly searched: { readonly protocol: MembershipSuite.Options["protocol"]; readonly within: Duration.Duration }
+  readonly searched: { readonly membership: MembershipSuite.Options["membership"]; readonly within: Duration.Duration }
 }
 
 const reconnectInterval = 5000
@@ -39,9 +39,9 @@ const swim = (nodes: number): Tested => {
   // in the worst case, the member is probed after two intervals, and no other node confirms the suspicion
   const crashed = 2 * probeInterval + suspicion * suspicionMaxMultiplier + spreadTime(Swim.defaults, nodes)
   return {
-    options: { protocol: Swim.layer(), bounds: { crashed } },
+    options: { membership: Swim.layer(), bounds: { crashed } },
     searched: {
-      protocol: Swim.layer({ reconnectInterval }),
+      membership: Swim.layer({ reconnectInterval }),
       // allow extra time, because probes take longer on a node with bad local health
       within: Duration.millis(crashed + tries * reconnectInterval + Swim.defaults.localHealthMax * probeInterval)
     }
@@ -51,9 +51,9 @@ const swim = (nodes: number): Tested => {
 const heartbeat = (nodes: number): Tested => {
   const { detection, healing } = Effect.runSync(Heartbeat.bounds(nodes))
   return {
-    options: { protocol: Heartbeat.layer(), bounds: { crashed: detection, healed: healing } },
+    options: { membership: Heartbeat.layer(), bounds: { crashed: detection, healed: healing } },
     searched: {
-      protocol: Heartbeat.layer({ reconnectInterval }),
+      membership: Heartbeat.layer({ reconnectInterval }),
       within: Effect.runSync(Heartbeat.bounds(nodes, { reconnectInterval })).healing
     }
   }
@@ -66,7 +66,7 @@ const clusterBus = (nodes: number): Tested => {
   const { detection } = Effect.runSync(ClusterBus.bounds(nodes, { nodeTimeout }))
   return {
     options: {
-      protocol: ClusterBus.layer({ nodeTimeout }),
+      membership: ClusterBus.layer({ nodeTimeout }),
       bounds: {
         // add the latency of four datagrams, at most 120 ms each: a missed ping, the next ping, a report and a FAIL
         crashed: Duration.sum(detection, Duration.millis(500)),
@@ -79,7 +79,7 @@ const clusterBus = (nodes: number): Tested => {
       minorityDeclaresDeath: false
     },
     searched: {
-      protocol: ClusterBus.layer({ nodeTimeout, reconnectInterval }),
+      membership: ClusterBus.layer({ nodeTimeout, reconnectInterval }),
       // all members learn the result of the last attempt within one more timeout
       within: Duration.sum(
         Effect.runSync(ClusterBus.bounds(nodes, { nodeTimeout, reconnectInterval })).healing,
@@ -105,13 +105,13 @@ export const searchOf = (
   nodes: number,
   faults: Fault.Bounds
 ): Omit<Simulation.ExploreOptions, "seeds"> => {
-  const { options, searched: { protocol, within } } = protocols[name]!(nodes)
+  const { options, searched: { membership, within } } = protocols[name]!(nodes)
   return {
     nodes,
     // nodes that are new or have a new address find the others through this host name
     hosts: { "gossip.local": ({ node, running }) => running.length === 0 ? [node] : running },
     gossip: { seeds: ["gossip.local"] },
-    protocol,
+    parts: membership,
     title: `${nodes} nodes with ${name}`,
     faults: options.minorityDeclaresDeath === false ? { ...faults, stayDown: false } : faults,
     invariants: [...Invariant.membership({ within }), DetectorInvariants.bystanders({ within })],

@@ -67,7 +67,7 @@ describe("dead members that an operator forgets", () => {
   it.simulation("a forgotten member does not count towards the quorum: three nodes are replaced one after another", {
     nodes: ["a1", "b1", "c1", "a2", "b2", "c2"],
     start: false,
-    protocol: ClusterBus.layer({ nodeTimeout: "2 seconds" }),
+    parts: ClusterBus.layer({ nodeTimeout: "2 seconds" }),
     gossip: { seeds: ["a1", "b1", "c1", "a2", "b2", "c2"] }
   }, (sim) =>
     Effect.gen(function*() {
@@ -90,7 +90,7 @@ describe("dead members that an operator forgets", () => {
 
   it.simulation("a forgotten member does not count towards the quorum: two of three nodes are lost at the same time", {
     nodes: ["a", "b", "c"],
-    protocol: ClusterBus.layer({ nodeTimeout: "2 seconds" })
+    parts: ClusterBus.layer({ nodeTimeout: "2 seconds" })
   }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -105,10 +105,10 @@ describe("dead members that an operator forgets", () => {
       assert.deepStrictEqual(yield* state, { status: "Ok", voters: 1, reachable: 1 })
     }))
 
-  for (const [title, protocol] of Object.entries(protocols)) {
+  for (const [title, parts] of Object.entries(protocols)) {
     it.simulation(
       `a node that was cut off in the meantime also forgets the member, with ${title}`,
-      { nodes: 6, protocol },
+      { nodes: 6, parts },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -126,10 +126,10 @@ describe("dead members that an operator forgets", () => {
 })
 
 describe("a killed process that returns at another address", () => {
-  for (const [title, protocol] of Object.entries(protocols)) {
+  for (const [title, parts] of Object.entries(protocols)) {
     it.simulation(
       `is alive on all nodes within 3 s, without a conflict, with ${title}`,
-      { nodes: 5, protocol },
+      { nodes: 5, parts },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -179,14 +179,14 @@ describe("a node that sleeps for longer than `deadRetention`", () => {
     "both clocks went on": { during: [Fault.pause("laptop")], after: [] },
     "one clock stood still": { during: asleep, after: [Fault.clockJump("laptop", "3 minutes")] }
   }
-  for (const [title, protocol] of Object.entries(retentive)) {
+  for (const [title, parts] of Object.entries(retentive)) {
     for (const [clocks, { after, during }] of Object.entries(sleeps)) {
       // the other protocols themselves check that a member is alive, so their result does not depend on the clocks
       if (title !== "Swim" && after.length > 0) continue
       it.simulation(`does not bring back members that have left, with ${title}, when ${clocks}`, {
         nodes: ["n0", "n1", "old", "laptop", "new"],
         start: false,
-        protocol
+        parts
       }, (sim) =>
         Effect.gen(function*() {
           for (const name of ["n0", "n1", "old", "laptop"]) yield* sim.start(name)

@@ -162,7 +162,7 @@ describe("a protocol of the application", () => {
       attach(notes(send, () => ({ piggyback: () => [Protocol.encode(Notes, note())] })))
     )
     const protocol = Layer.provideMerge(protocols.Swim, intercepted)
-    const { timeline } = Simulation.record({ nodes: 2, protocol, layer }, (sim) => sim.advance("3 seconds"))
+    const { timeline } = Simulation.record({ nodes: 2, parts: protocol, layer }, (sim) => sim.advance("3 seconds"))
     assert.include([...seen], "Ping")
     const picture = Timeline.svg(timeline, { routine: true })
     assert.include(picture, "test/Note")

@@ -4,15 +4,15 @@ import { assert, describe, it } from "@effect/vitest"
 import { Context, Deferred, Effect, Fiber, Layer, ManagedRuntime } from "effect"
 import { Carts, fill, isReady, keyOf, missing, protocols, run, size } from "../membership/cluster/deploys.ts"
 
-type Setup = Pick<Gossip.Options, "keys" | "cluster"> & { readonly protocol?: keyof typeof protocols }
+type Setup = Pick<Gossip.Options, "keys" | "cluster"> & { readonly membership?: keyof typeof protocols }
 
 const mistakes: Record<string, readonly [old: Setup, next: Setup, cause: string]> = {
   "another key": [{ keys: keyOf(1) }, { keys: keyOf(2) }, "key"],
   "no key": [{ keys: keyOf(1) }, {}, "key"],
   "a key that the others lack": [{}, { keys: keyOf(1) }, "key"],
   "another cluster name": [{}, { cluster: "other" }, "cluster"],
-  Heartbeat: [{}, { protocol: "Heartbeat" }, "Heartbeat"],
-  ClusterBus: [{}, { protocol: "ClusterBus" }, "ClusterBus"]
+  Heartbeat: [{}, { membership: "Heartbeat" }, "Heartbeat"],
+  ClusterBus: [{}, { membership: "ClusterBus" }, "ClusterBus"]
 }
 
 const layer = Carts.layer
@@ -27,7 +27,7 @@ describe("Readiness", () => {
           layer,
           hosts: { all: ["n0", "n1", "n2"] },
           gossip: () => ({ keys: setup.keys, cluster: setup.cluster, seeds: ["all"], joinTimeout: "5 seconds" }),
-          protocol: () => protocols[setup.protocol ?? "Swim"]
+          parts: () => protocols[setup.membership ?? "Swim"]
         },
         Effect.fnUntraced(function*(sim, lines) {
           yield* sim.advance("3 seconds")

@@ -7,7 +7,7 @@ import { Carts, fill, keyOf, protocols, run, schemas } from "../membership/clust
 import { diagnose, document, observe, summarize } from "./observing.ts"
 
 interface Setup extends Pick<Gossip.Options, "keys" | "cluster" | "sealing"> {
-  readonly protocol?: keyof typeof protocols
+  readonly membership?: keyof typeof protocols
   readonly leases?: Layer.Layer<never, Error, Simulation.Services>
   readonly advertise?: string
 }
@@ -26,8 +26,7 @@ const optionsOf = (nodes: number, setupOf: (name: string) => Setup): Simulation.
     const { cluster, keys, sealing } = setupOf(name)
     return { cluster, keys, sealing }
   },
-  protocol: ({ name }) =>
-    Layer.merge(protocols[setupOf(name).protocol ?? "Swim"], advertising(setupOf(name).advertise)),
+  parts: ({ name }) => Layer.merge(protocols[setupOf(name).membership ?? "Swim"], advertising(setupOf(name).advertise)),
   layer: ({ name }) => setupOf(name).leases ?? Layer.empty
 })
 
@@ -42,7 +41,7 @@ const mistakes: Record<string, readonly [kind: string, right: Setup, wrong: Setu
   "no key": ["WrongKey", sealed, { keys: undefined }],
   "another cluster name": ["WrongCluster", {}, { cluster: "other" }],
   "another cluster name, with keys": ["WrongCluster", sealed, { cluster: "other" }],
-  "another protocol": ["WrongProtocol", {}, { protocol: "Heartbeat" }],
+  "another protocol": ["WrongProtocol", {}, { membership: "Heartbeat" }],
   "another lease store": ["WrongLeases", { leases: Lease.layer() }, { leases: OwnLeases }],
   "a wrong address": ["WrongAddress", {}, { advertise: "10.9.9.9:7946" }],
   "a wrong address, with keys": ["WrongAddress", sealed, { advertise: "10.9.9.9:7946" }],
@@ -140,7 +139,7 @@ for (const [mode, setup] of Object.entries({ "without keys": {}, "with keys": se
 for (const protocol of ["Swim", "Heartbeat", "ClusterBus"] as const) {
   it(`a process that stalls again and again names the cause, with ${protocol}`, () =>
     run(
-      optionsOf(3, () => ({ protocol })),
+      optionsOf(3, () => ({ membership: protocol })),
       Effect.fnUntraced(function*(sim, lines) {
         yield* sim.advance("10 seconds")
         for (let stall = 0; stall < 3; stall++) {
@@ -172,7 +171,7 @@ it("does not blame the lease store for the stalls of a process", () =>
 
 it("names a split in which ClusterBus has no majority, also in the document of each node", () =>
   run(
-    optionsOf(2, () => ({ protocol: "ClusterBus" })),
+    optionsOf(2, () => ({ membership: "ClusterBus" })),
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
       const { end } = yield* sim.inject(Fault.partition(["n1"]))

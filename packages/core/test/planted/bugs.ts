@@ -43,7 +43,7 @@ export interface Bug {
   /** Describes the mistake and its consequence. */
   readonly mistake: string
   /** Plants the bug: replaces a method, or the layer of the protocol. */
-  readonly plant: Plant.Plant | { readonly protocol: (sound: Protocol) => Protocol }
+  readonly plant: Plant.Plant | { readonly parts: (sound: Protocol) => Protocol }
   /** Options of the search. Without the bug, the search must find nothing. */
   readonly search: Search
   /** The violated invariant. */
@@ -59,7 +59,7 @@ type Protocol = Layer.Layer<never, GossipError>
 /** Options of a search. By default the nodes run Swim with the options in `swim`. */
 export interface Search extends Omit<Simulation.ExploreOptions, "seeds" | "nodes"> {
   readonly nodes: ReadonlyArray<string>
-  readonly protocol?: Protocol
+  readonly parts?: Protocol
   readonly swim?: Partial<Swim.Options>
   readonly program?: (simulation: Simulation.Simulation) => Effect.Effect<void, unknown>
 }
@@ -429,7 +429,7 @@ export const bugs: ReadonlyArray<Bug> = [
     mistake:
       "After its clock was set back, a node does not exceed the generation of its former process. Others ignore its heartbeats.",
     plant: Plant.method(AccrualDetector.prototype, "continueFrom", () => () => {}),
-    search: { ...cluster, protocol: heartbeat, faults: setBack, invariants: membership },
+    search: { ...cluster, parts: heartbeat, faults: setBack, invariants: membership },
     violates: "convergence",
     seeds: 35,
     faults: 2
@@ -445,7 +445,7 @@ export const bugs: ReadonlyArray<Bug> = [
     }),
     search: {
       ...cluster,
-      protocol: clusterBus,
+      parts: clusterBus,
       faults: splits,
       invariants: [Invariants.minoritiesDeclareNobody],
       settle: "1 second"
@@ -742,7 +742,7 @@ export const bugs: ReadonlyArray<Bug> = [
     name: "a fiber outlives its node",
     mistake: "The protocol's layer starts a fiber in the global scope instead of its own.",
     plant: {
-      protocol: (sound) =>
+      parts: (sound) =>
         Layer.merge(sound, Layer.effectDiscard(Effect.forkDetach(Effect.forever(Effect.sleep("1 second")))))
     },
     search: { ...cluster, swim: fast, faults: faults(["Crash"]), invariants: membership },

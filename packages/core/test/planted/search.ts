@@ -7,10 +7,10 @@ import { during, type Plant } from "./plant.ts"
 
 const nothing: Plant = () => () => {}
 
-const options = ({ protocol, swim, ...search }: Search, broken: Bug["plant"] = nothing) => {
+const options = ({ parts, swim, ...search }: Search, broken: Bug["plant"] = nothing) => {
   // these searches kill no process, so watches would only cost time
-  const sound = protocol ?? Swim.layer({ ...swim, watchedNeighbors: 0 })
-  return { ...search, protocol: typeof broken === "function" ? sound : broken.protocol(sound) }
+  const sound = parts ?? Swim.layer({ ...swim, watchedNeighbors: 0 })
+  return { ...search, parts: typeof broken === "function" ? sound : broken.parts(sound) }
 }
 
 const plantOf = ({ plant }: Bug): Plant => typeof plant === "function" ? plant : nothing
@@ -24,9 +24,9 @@ export const control = (search: Search, seeds: number): Simulation.Exploration =
   Simulation.explore({ ...options(search), seeds })
 
 /** Replays a failed run, with or without the bug. */
-export const replay = (bug: Bug, token: string, protocol: "planted" | "sound") => {
+export const replay = (bug: Bug, token: string, code: "planted" | "sound") => {
   const program = bug.search.program ?? (() => Effect.void)
-  return protocol === "sound"
+  return code === "sound"
     ? Simulation.replay(options(bug.search), token, program)
     : during(plantOf(bug), () => Simulation.replay(options(bug.search, bug.plant), token, program))
 }

@@ -9,7 +9,7 @@ class Players extends Presence.Service<Players>()("test/Players", schemas) {}
 const count = Players.use(({ entries }) => Effect.map(entries, ({ length }) => length))
 
 // ClusterBus never declares one of two nodes dead, so a partition drops no list
-const options = { layer: Players.layer, protocol: protocols.ClusterBus }
+const options = { layer: Players.layer, parts: protocols.ClusterBus }
 
 it("a node repairs a missed delete while the owner writes all the time", () =>
   run(

@@ -35,11 +35,11 @@ const writeAlone = Effect.fnUntraced(function*(sim: Simulation.Simulation<Carts>
 })
 
 describe("nodes that start together open few connections", () => {
-  it.each(Object.entries(protocols))("with a map, a CRDT and a cluster key, and with %s", (_, protocol) =>
+  it.each(Object.entries(protocols))("with a map, a CRDT and a cluster key, and with %s", (_, parts) =>
     run(
       {
         ...options,
-        protocol,
+        parts,
         gossip: { ...options.gossip, keys: keyOf(1) },
         layer: Layer.merge(Carts.layer, Count.layer)
       },
@@ -77,7 +77,7 @@ describe("nodes that start together open few connections", () => {
 describe("after a full restart", () => {
   const few = { ...options, nodes: 4, layer: durable }
 
-  const restart = (overrides: Pick<Simulation.Options, "link" | "protocol">, latency = 0) =>
+  const restart = (overrides: Pick<Simulation.Options, "link" | "parts">, latency = 0) =>
     run(
       { ...few, ...overrides },
       Effect.fnUntraced(function*(sim) {
@@ -95,7 +95,7 @@ describe("after a full restart", () => {
     const lose = Interceptor.messages((message) =>
       message._tag === "ReplicaStateReply" ? { _tag: "VersionVectorRequired" } : message
     )
-    restart({ protocol: Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, lose))) })
+    restart({ parts: Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, lose))) })
   })
 
   it("a new node learns of a delete from a disk that is empty too", () =>

@@ -12,5 +12,5 @@ for (const comparison of ["full", "ranges"] as const) {
 }
 ReplicaSuite.suite("push and pull with the successor on a ring", {
   ...size,
-  protocol: PeerSelection.layerRing
+  parts: PeerSelection.layerRing
 })

@@ -105,7 +105,7 @@ export const deploySearch = {
   nodes: 3,
   // the store is the only way to find other nodes
   gossip: { seeds: [] },
-  protocol: StoreDiscovery.layer,
+  parts: StoreDiscovery.layer,
   layer: Layer.provide(Tokens.layer, ReplicaStore.layerKeyValueStore()),
   invariants: [keepsData, keepsDeletes],
   checkEvery: 1000,

@@ -15,7 +15,7 @@ describe("many nodes that join at once", () => {
     it(`do not all ask each other for the data, at a latency of ${latency} ms`, () =>
       run(
         // count only the connections for data
-        { ...options, nodes: 1, link: { latency }, protocol: Swim.layer({ watchedNeighbors: 0 }) },
+        { ...options, nodes: 1, link: { latency }, parts: Swim.layer({ watchedNeighbors: 0 }) },
         Effect.fnUntraced(function*(sim) {
           yield* sim.advance("2 seconds")
           for (let index = 1; index < 32; index++) yield* sim.join(`n${index}`)

@@ -13,12 +13,12 @@ const layer = Carts.layer
 const link = { bandwidth: 1_000_000 }
 
 describe("the first sync", () => {
-  for (const [name, protocol] of Object.entries(protocols)) {
+  for (const [name, parts] of Object.entries(protocols)) {
     it(`a default does not overwrite the value of the cluster, with ${name}`, () => {
       const setDefault = Layer.effectDiscard(Carts.use(Effect.fnUntraced(function*(carts) {
         if (Option.isNone(yield* carts.get(0))) yield* carts.set(0, "default")
       })))
-      const options = { nodes: 2, protocol, gossip: { keys: keyOf(1) }, layer: Layer.provideMerge(setDefault, layer) }
+      const options = { nodes: 2, parts, gossip: { keys: keyOf(1) }, layer: Layer.provideMerge(setDefault, layer) }
       return run(
         options,
         Effect.fnUntraced(function*(sim) {
@@ -46,10 +46,10 @@ describe("the first sync", () => {
       })
     ))
 
-  for (const [name, protocol] of Object.entries(protocols)) {
+  for (const [name, parts] of Object.entries(protocols)) {
     it(`is quick if crashed processes return with new names at their old addresses, with ${name}`, () =>
       run(
-        { nodes: 2, protocol, layer, gossip: { seeds: ["n0", "n1"] } },
+        { nodes: 2, parts, layer, gossip: { seeds: ["n0", "n1"] } },
         Effect.fnUntraced(function*(sim) {
           yield* sim.on("n0", fill(3))
           yield* sim.advance("3 seconds")
@@ -120,7 +120,7 @@ describe("the first sync", () => {
 
   it("goes on without a crashed member that ClusterBus cannot declare dead", () =>
     run(
-      { nodes: 1, layer, link, protocol: protocols.ClusterBus },
+      { nodes: 1, layer, link, parts: protocols.ClusterBus },
       Effect.fnUntraced(function*(sim, lines) {
         yield* sim.on("n0", fill(40, 50_000))
         yield* sim.join("new")
@@ -185,7 +185,7 @@ describe("the first sync", () => {
         nodes: 2,
         layer: Layer.provide(layer, ReplicaStore.layerKeyValueStore()),
         gossip: { seeds },
-        protocol: Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, breakSessions)))
+        parts: Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, breakSessions)))
       },
       Effect.fnUntraced(function*(sim) {
         yield* sim.partition(["n0"])
@@ -230,10 +230,10 @@ describe("the first sync", () => {
   })
 })
 
-for (const [name, protocol] of Object.entries(protocols)) {
+for (const [name, parts] of Object.entries(protocols)) {
   it(`a new node finds the data behind a restarted seed with a slow clock, if the oldest member has crashed, with ${name}`, () =>
     run(
-      { nodes: 1, layer, link, protocol, gossip: { seeds: ["n0"] } },
+      { nodes: 1, layer, link, parts, gossip: { seeds: ["n0"] } },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(20, 50_000))
         for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
@@ -250,7 +250,7 @@ for (const [name, protocol] of Object.entries(protocols)) {
 
   it(`a new node finds the data behind a restarted seed with a slow clock, if two members leave at once, with ${name}`, () =>
     run(
-      { nodes: 1, layer, protocol, gossip: { seeds: ["n0"] } },
+      { nodes: 1, layer, parts, gossip: { seeds: ["n0"] } },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(20))
         for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))

@@ -6,7 +6,7 @@ import { Effect, Schema } from "effect"
 class Flags extends ReplicatedMap.Service<Flags>()("app/Flags", { key: Schema.String, value: Schema.Int }) {}
 class Visits extends ReplicatedCrdt.Service<Visits>()("app/Visits", { crdt: Crdt.GCounter, maxValueSize: 1024 }) {}
 
-const protocol = Swim.layer({ deadRetention: "10 seconds" })
+const parts = Swim.layer({ deadRetention: "10 seconds" })
 const gossip = { replication: { retention: "10 seconds" } } as const
 
 const replace = (sim: Simulation.Simulation, count: number) =>
@@ -16,7 +16,7 @@ const bytesSent = ({ network }: Simulation.Simulation) =>
   network.totals().datagramBytesSent + network.totals().streamBytesSent
 
 it("a small counter stays exact through many processes with new names", () => {
-  Simulation.runUnsafe({ nodes: 3, seed: 1, protocol, gossip, layer: Visits.layer }, (sim) =>
+  Simulation.runUnsafe({ nodes: 3, seed: 1, parts, gossip, layer: Visits.layer }, (sim) =>
     Effect.gen(function*() {
       for (let count = 0; count < 60; count++) {
         yield* replace(sim, count)
@@ -29,7 +29,7 @@ it("a small counter stays exact through many processes with new names", () => {
 })
 
 it("the cost of a join does not grow with the number of former processes", () => {
-  Simulation.runUnsafe({ nodes: 3, seed: 1, protocol, gossip, layer: Flags.layer }, (sim) =>
+  Simulation.runUnsafe({ nodes: 3, seed: 1, parts, gossip, layer: Flags.layer }, (sim) =>
     Effect.gen(function*() {
       let count = 0
       const deploy = Effect.gen(function*() {

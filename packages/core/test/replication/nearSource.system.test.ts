@@ -34,10 +34,10 @@ const load = Effect.fnUntraced(function*(sim: Simulation.Simulation<Carts | Play
 })
 
 describe("a joiner with a zone", () => {
-  for (const [name, protocol] of Object.entries(protocols)) {
+  for (const [name, parts] of Object.entries(protocols)) {
     it(`loads maps and presence from its own zone, with ${name}`, () =>
       run(
-        { ...options, protocol },
+        { ...options, parts },
         Effect.fnUntraced(function*(sim) {
           yield* load(sim)
           // the seed is in the zone of the last one

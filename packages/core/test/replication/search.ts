@@ -99,7 +99,7 @@ export const replicaSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpti
   // nodes that are new or have a new address find the others through this host name
   hosts: { "gossip.local": ({ node, running }) => running.length === 0 ? [node] : running },
   gossip: { seeds: ["gossip.local"] },
-  protocol: Swim.layer({ reconnectInterval: "5 seconds" }),
+  parts: Swim.layer({ reconnectInterval: "5 seconds" }),
   layer: Notes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore())),
   title: "a replicated map",
   faults: Arbitrary.map(

@@ -83,7 +83,7 @@ type Sim = Simulation.Simulation<never>
 /** Runs a cluster of three nodes that serve `Calls`. */
 const cluster = <E>(
   test: (sim: Sim, log: Log) => Effect.Effect<void, E, Scope.Scope>,
-  options?: Pick<Simulation.Options, "allowDefects" | "protocol" | "seed">
+  options?: Pick<Simulation.Options, "allowDefects" | "parts" | "seed">
 ) => {
   const log = new Log()
   Simulation.runUnsafe({ nodes: 3, seed: 1, layer: server(log), ...options }, (sim) =>
@@ -259,7 +259,7 @@ describe("calls to members", () => {
           assert.strictEqual(sim.count(name, GossipMetrics.restarts), 1)
           assert.deepStrictEqual(yield* Fiber.join(call), Exit.succeed("n0"))
           assert.deepStrictEqual([log.started, log.interrupted], [[1], 0])
-        }), { protocol: breaking(10_000, (id) => id === name), allowDefects: true })
+        }), { parts: breaking(10_000, (id) => id === name), allowDefects: true })
     })
   }
 

@@ -31,8 +31,8 @@ describe("Interceptor", () => {
     const seen = new Set<string>()
     const rewrite = Interceptor.messages((message, { kind }) => (seen.add(kind), { ...message }))
     const intercepted = Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, rewrite)))
-    const protocol = Layer.provideMerge(Swim.layer(), intercepted)
-    Simulation.runUnsafe({ nodes: 2, protocol }, (sim) =>
+    const parts = Layer.provideMerge(Swim.layer(), intercepted)
+    Simulation.runUnsafe({ nodes: 2, parts }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.blockUdp(["n0"], { at: "2 seconds" }))
         yield* sim.advance("30 seconds")

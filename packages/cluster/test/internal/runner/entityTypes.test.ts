@@ -17,7 +17,7 @@ const warningsOf = (program: Effect.Effect<unknown, Error, Sharding.Sharding>) =
     nodes: 1,
     seed: 1,
     minimumLogLevel: "Warn",
-    protocol: Logger.layer([Logger.make(({ message }) => lines.push(`${message}`))]),
+    parts: Logger.layer([Logger.make(({ message }) => lines.push(`${message}`))]),
     layer: Layer.effectDiscard(Effect.forEach([program, program], (program) => Effect.forkScoped(program))),
     shardingConfig: { shardsPerGroup: 1 }
   }, (sim) => sim.advance("7 seconds"))

@@ -29,10 +29,10 @@ export const cases = (options: Options): ReadonlyArray<Case> =>
           : knows?.(index, nodes) === false
           ? Layer.empty
           : Layer.provideMerge(journal.collect(node.name), topic)) as Application
-      const protocol = ofTopic ? Layer.empty : options.strategy
+      const parts = ofTopic ? Layer.empty : options.strategy
       runCase(
         condition,
-        { nodes, seed, link, start, layer, protocol, gossip: { broadcast: options.broadcast } },
+        { nodes, seed, link, start, layer, parts, gossip: { broadcast: options.broadcast } },
         (sim) =>
           Effect.suspend(() => {
             journal.now = sim.now

@@ -14,7 +14,7 @@ const nodeTimeout = 2000
 const runs = scaled(10, 40)
 /** Number of searches with random faults. */
 const seeds = scaled(4, 50)
-const protocol = ClusterBus.layer({ nodeTimeout })
+const parts = ClusterBus.layer({ nodeTimeout })
 
 const isTo = (sim: Simulation.Simulation, id: string, status: Status) =>
   Effect.gen(function*() {
@@ -33,7 +33,7 @@ describe("ClusterBus", () => {
       const crashed = `n${int(6)}`
       times.push(
         Simulation.runUnsafe(
-          { nodes: 6, seed, link: { latency: "1 millis" }, protocol },
+          { nodes: 6, seed, link: { latency: "1 millis" }, parts },
           (sim) =>
             Effect.gen(function*() {
               yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
@@ -54,7 +54,7 @@ describe("ClusterBus", () => {
   it("the minority side of a partition never declares a node FAIL", () => {
     for (let seed = 0; seed < runs; seed++) {
       const { int } = generator(`partition ${seed}`)
-      Simulation.runUnsafe({ nodes: 7, seed, protocol }, (sim) =>
+      Simulation.runUnsafe({ nodes: 7, seed, parts }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
           yield* sim.advance(int(2000))
@@ -85,7 +85,7 @@ describe("ClusterBus", () => {
     "no member becomes PFAIL when the links of %j start to block UDP",
     (group) =>
       Simulation.runUnsafe(
-        { nodes: 5, protocol: ClusterBus.layer({ nodeTimeout: "1 second" }) },
+        { nodes: 5, parts: ClusterBus.layer({ nodeTimeout: "1 second" }) },
         Effect.fnUntraced(function*(sim: Simulation.Simulation) {
           yield* sim.advance("5 seconds")
           yield* sim.inject(Fault.blockUdp(group))
@@ -110,7 +110,7 @@ describe("ClusterBus", () => {
     (millis) => {
       for (let seed = 0; seed < 3; seed++) {
         Simulation.runUnsafe(
-          { nodes: 5, seed, protocol, link: { latency: "20 millis" } },
+          { nodes: 5, seed, parts, link: { latency: "20 millis" } },
           (sim) =>
             Effect.gen(function*() {
               yield* split(sim, millis)
@@ -130,7 +130,7 @@ describe("ClusterBus", () => {
     "nodes reach each other within one timeout after a partition of %i ms",
     (millis) =>
       Simulation.runUnsafe(
-        { nodes: 5, protocol },
+        { nodes: 5, parts },
         (sim) => Effect.andThen(split(sim, millis), Effect.asVoid(sim.until(sim.isAgreed, { atMost: nodeTimeout })))
       )
   )
@@ -138,7 +138,7 @@ describe("ClusterBus", () => {
   it("satisfies the membership invariants when a minority of the nodes fails", () => {
     const found = Simulation.explore({
       nodes: 5,
-      protocol,
+      parts,
       seeds,
       title: "ClusterBus under faults",
       // three of five nodes keep running, because ClusterBus needs a majority to declare a node FAIL
@@ -151,7 +151,7 @@ describe("ClusterBus", () => {
   it("satisfies the membership invariants when a majority fails and returns", () => {
     const found = Simulation.explore({
       nodes: 5,
-      protocol,
+      parts,
       seeds,
       title: "ClusterBus without a majority",
       faults: { stayDown: false },

@@ -22,10 +22,10 @@ const deploys = {
   "from blue to green": { nodes: 3, operation: Operation.blueGreen() }
 }
 
-describe.each(Object.entries(protocols))("with %s and a key", (_, protocol) => {
+describe.each(Object.entries(protocols))("with %s and a key", (_, parts) => {
   it.each(Object.entries(deploys))("a deploy %s keeps all data, twice", (_, { nodes, operation, ...gossip }) =>
     run(
-      { nodes, protocol, layer, gossip: { ...gossip, keys: keyOf(1) } },
+      { nodes, parts, layer, gossip: { ...gossip, keys: keyOf(1) } },
       Effect.fnUntraced(function*(sim, lines) {
         yield* sim.on("n0", fill(20))
         yield* sim.advance("3 seconds")

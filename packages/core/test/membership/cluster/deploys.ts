@@ -28,11 +28,11 @@ export const run = <R, E, E2>(
 ) => {
   const lines: Array<string> = []
   const logger = Logger.layer([Logger.make(({ logLevel, message }) => lines.push(`${logLevel} ${String(message)}`))])
-  const { protocol = protocols.Swim } = options
+  const { parts = protocols.Swim } = options
   Simulation.runUnsafe({
     seed: 1,
     minimumLogLevel: "Warn",
     ...options,
-    protocol: (node, index) => Layer.merge(typeof protocol === "function" ? protocol(node, index) : protocol, logger)
+    parts: (node, index) => Layer.merge(typeof parts === "function" ? parts(node, index) : parts, logger)
   }, (sim) => test(sim, lines))
 }

@@ -42,24 +42,24 @@ const assertData = (sim: Sim, name: string) =>
   Effect.map(sim.on(name, read), (price) => assert.deepStrictEqual(price, Option.some(3)))
 const records = LeaseStore.LeaseStore.use(({ list }) => list)
 
-describe.each<[string, Simulation.ProtocolLayer]>([
+describe.each<[string, Simulation.Parts]>([
   ["Swim", Swim.layer()],
   ["Heartbeat", Heartbeat.layer()],
   ["ClusterBus", ClusterBus.layer()]
 ])("discovery through a lease store, with %s", (_, membership) => {
-  const protocol = Layer.merge(membership, StoreDiscovery.layer)
+  const parts = Layer.merge(membership, StoreDiscovery.layer)
 
   it.each([1, 2, 8])(
     "forms one cluster of %d nodes that start together",
     (nodes) =>
-      simulate({ protocol, nodes }, function*(sim) {
+      simulate({ parts, nodes }, function*(sim) {
         yield* untilReady(sim, 2000)
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: 100 })
       })
   )
 
   it("keeps the data through deploys with new names, and leaves no records behind", () =>
-    simulate({ protocol }, function*(sim) {
+    simulate({ parts }, function*(sim) {
       yield* write(sim)
       yield* Effect.forEach([Operation.blueGreen(), Operation.rollingDeploy({ surge: 1 })], sim.perform)
       for (const name of sim.running()) yield* assertData(sim, name)
@@ -67,7 +67,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
     }))
 
   it("finds the one live node among crashed ones", () =>
-    simulate({ protocol, nodes: 6 }, function*(sim) {
+    simulate({ parts, nodes: 6 }, function*(sim) {
       yield* write(sim)
       yield* Effect.forEach(sim.running().slice(1), sim.crash)
       yield* sim.join("new")
@@ -78,7 +78,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
   it.each(["refuse", "are silent"])(
     "starts within 7 s after all nodes have crashed, if their hosts %s",
     (hosts) =>
-      simulate({ protocol }, function*(sim) {
+      simulate({ parts }, function*(sim) {
         yield* write(sim)
         yield* Effect.forEach(sim.running(), sim.crash)
         yield* sim.join("new")
@@ -90,7 +90,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
   )
 
   it("restarts a crashed cluster at new addresses within 7 s", () =>
-    simulate({ protocol, nodes: 3 }, function*(sim) {
+    simulate({ parts, nodes: 3 }, function*(sim) {
       yield* write(sim)
       yield* Effect.forEach(sim.running(), sim.crash)
       yield* Effect.forEach(["a", "b", "c"], sim.join)
@@ -98,7 +98,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
     }))
 
   it("waits for listed nodes behind a partition", () =>
-    simulate({ protocol }, function*(sim) {
+    simulate({ parts }, function*(sim) {
       yield* write(sim)
       yield* sim.join("new")
       yield* sim.partition(["new"])
@@ -111,7 +111,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
   it.each(["stall", "refuse", "mute"] as const)(
     "keeps only new nodes unready in a long outage (%s)",
     (mode) =>
-      simulate({ protocol }, function*(sim) {
+      simulate({ parts }, function*(sim) {
         yield* write(sim)
         yield* sim.inject(Fault.storeOutage({ mode, for: "50 seconds" }))
         yield* sim.join("new")
@@ -124,7 +124,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
   )
 
   it("merges with a frozen node whose record was deleted", () =>
-    simulate({ protocol, nodes: 1 }, function*(sim) {
+    simulate({ parts, nodes: 1 }, function*(sim) {
       yield* write(sim)
       yield* sim.inject(Fault.pause("n0", { for: "40 seconds" }))
       yield* sim.join("new")
@@ -135,10 +135,10 @@ describe.each<[string, Simulation.ProtocolLayer]>([
 })
 
 describe("Discovery", () => {
-  const warningsOf = (discovery: Simulation.ProtocolLayer, expectReady: boolean) => {
+  const warningsOf = (discovery: Simulation.Parts, expectReady: boolean) => {
     const lines: Array<string> = []
-    const protocol = Layer.merge(discovery, Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
-    simulate({ protocol, nodes: 1, minimumLogLevel: "Warn", allowDefects: true }, function*(sim) {
+    const parts = Layer.merge(discovery, Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+    simulate({ parts, nodes: 1, minimumLogLevel: "Warn", allowDefects: true }, function*(sim) {
       yield* sim.advance("20 seconds")
       assert.strictEqual(yield* sim.peek("n0", isReady), expectReady)
     })
@@ -159,7 +159,7 @@ describe("Discovery", () => {
   )
 
   it("forms no empty cluster while the store lists a running node whose address refuses connections", () =>
-    simulate({ protocol: StoreDiscovery.layer, nodes: 1 }, function*(sim) {
+    simulate({ parts: StoreDiscovery.layer, nodes: 1 }, function*(sim) {
       const closedPort = Address.makeUnsafe({ ...Address.parts(sim.nodes[0]!.address), port: 1 })
       const discovery = yield* sim.on("n0", Effect.provide(Discovery.Discovery, StoreDiscovery.layer))
       yield* sim.on("n0", discovery.register(closedPort))
@@ -171,7 +171,7 @@ describe("Discovery", () => {
     }))
 
   it("resolves DNS names", () =>
-    simulate({ protocol: Discovery.layerAddresses(["chat:7946"]), hosts: { chat: ["n0"] } }, function*(sim) {
+    simulate({ parts: Discovery.layerAddresses(["chat:7946"]), hosts: { chat: ["n0"] } }, function*(sim) {
       yield* write(sim)
       yield* assertData(sim, "n1")
     }))

@@ -43,7 +43,7 @@ describe("an idle node", () => {
   it("stays within 75 bytes per second with short names, including the keep-alives of its watches", () => {
     const idle = (watchedNeighbors: number) =>
       Simulation.runUnsafe(
-        { nodes: 4, seed: 1, protocol: Swim.layer({ watchedNeighbors }) },
+        { nodes: 4, seed: 1, parts: Swim.layer({ watchedNeighbors }) },
         (sim) =>
           Effect.gen(function*() {
             yield* sim.advance("10 seconds")

@@ -61,7 +61,7 @@ describe("a killed process is dead at all nodes within a second", () => {
 
   it("if four of five are killed together, with watchedNeighbors: 2", () =>
     simulate(
-      { nodes: 5, protocol: Swim.layer({ watchedNeighbors: 2 }) },
+      { nodes: 5, parts: Swim.layer({ watchedNeighbors: 2 }) },
       (sim) => killAll(sim, ["n1", "n2", "n3", "n4"])
     ))
 
@@ -127,7 +127,7 @@ describe("no node declares a member dead", () => {
       }))
     )
     simulate(
-      { nodes: 2, protocol: ({ name }) => name === "n1" ? behindProxy : Layer.empty },
+      { nodes: 2, parts: ({ name }) => name === "n1" ? behindProxy : Layer.empty },
       (sim) =>
         Effect.gen(function*() {
           const inbound = { to: ["n1"], oneWay: true, for: 2000 }
@@ -191,8 +191,8 @@ describe("a killed process gets the normal suspicion timeout", () => {
     "with Heartbeat": protocols.Heartbeat,
     "with ClusterBus": protocols.ClusterBus
   }
-  for (const [title, protocol] of Object.entries(cases)) {
-    it(title, () => simulate({ nodes: 3, protocol }, (sim) => Effect.andThen(sim.kill("n1"), assertNoDeath(sim, 4000))))
+  for (const [title, parts] of Object.entries(cases)) {
+    it(title, () => simulate({ nodes: 3, parts }, (sim) => Effect.andThen(sim.kill("n1"), assertNoDeath(sim, 4000))))
   }
 })
 

@@ -129,7 +129,7 @@ if (isScale) {
   describe("32 nodes, 4 of which stall for 16 s repeatedly", () => {
     const run = (options: Partial<Swim.Options>) =>
       Simulation.runUnsafe(
-        { nodes: 32, seed: "stalls", atMost: "1 hour", protocol: Swim.layer(options) },
+        { nodes: 32, seed: "stalls", atMost: "1 hour", parts: Swim.layer(options) },
         (sim) =>
           Effect.gen(function*() {
             yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })

@@ -12,12 +12,12 @@ const reporters = (sim: Simulation.Simulation) =>
     (name) => Effect.map(sim.peek(name, document), (status) => summarize(status).includes("NameConflict worker"))
   )
 
-describe.each(Object.entries(protocols))("the problem NameConflict with %s", (_, protocol) => {
+describe.each(Object.entries(protocols))("the problem NameConflict with %s", (_, parts) => {
   const withWorker = <E>(
     test: (sim: Simulation.Simulation, lines: ReadonlyArray<string>) => Effect.Effect<void, E, Scope.Scope>
   ) =>
     run(
-      { nodes: 5, start: false, protocol, gossip: { seeds: ["n0", "n3"] } },
+      { nodes: 5, start: false, parts, gossip: { seeds: ["n0", "n3"] } },
       Effect.fnUntraced(function*(sim, lines) {
         for (const name of ["n0", "n1", "n3"]) yield* sim.start(name)
         yield* sim.start("n2", { id: "worker" })

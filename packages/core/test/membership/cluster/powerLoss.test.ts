@@ -23,7 +23,7 @@ describe("nodes with a durable store", () => {
     it(`nodes find each other after they all lose power, even if their seed is gone, with ${protocol}`, () => {
       Simulation.runUnsafe({
         nodes: 5,
-        protocol: layer,
+        parts: layer,
         layer: Routes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore()), Layer.orDie),
         gossip: { seeds: ["n0"] }
       }, (sim) =>

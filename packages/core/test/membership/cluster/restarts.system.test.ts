@@ -72,7 +72,7 @@ const breaking = (after: number, isToBreak: (id: string) => boolean) =>
 describe("nodes with a defect", () => {
   it("nodes find each other again even if the state machines of all nodes restart at the same time", () => {
     Simulation.runUnsafe(
-      { nodes: 5, allowDefects: true, protocol: Layer.provide(breaking(3000, () => true), Swim.layer()) },
+      { nodes: 5, allowDefects: true, parts: Layer.provide(breaking(3000, () => true), Swim.layer()) },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "2900 millis" })
@@ -92,7 +92,7 @@ describe("nodes with a defect", () => {
   ) {
     it(`nodes emit no further events about known members after a restart (${name})`, () => {
       const layer = Layer.provide(breaking(10_000, (id) => id === "n0"), protocol)
-      Simulation.runUnsafe({ nodes: 4, allowDefects: true, protocol: layer }, (sim) =>
+      Simulation.runUnsafe({ nodes: 4, allowDefects: true, parts: layer }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "9 seconds" })
           const events: Array<string> = []

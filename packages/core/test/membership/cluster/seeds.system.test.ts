@@ -32,7 +32,7 @@ describe("nodes whose only seed is a host name", () => {
     for (const [behaviour, host] of Object.entries(hosts)) {
       it(`form one cluster when the name service ${behaviour}, with ${protocol}`, () => {
         Simulation.runUnsafe(
-          { nodes: 6, seed: behaviour, protocol: layer, hosts: { [service]: host }, gossip: { seeds: [service] } },
+          { nodes: 6, seed: behaviour, parts: layer, hosts: { [service]: host }, gossip: { seeds: [service] } },
           (sim) => sim.until(sim.isAgreed, { atMost: "12 seconds", every: "100 millis" })
         )
       })
@@ -42,7 +42,7 @@ describe("nodes whose only seed is a host name", () => {
       const half = (name: string) => Number(name.slice(1)) % 2
       Simulation.runUnsafe({
         nodes: 6,
-        protocol: layer,
+        parts: layer,
         hosts: {
           [service]: ({ node, now, running }) => running.filter((other) => now > 30_000 || half(other) === half(node))
         },
@@ -83,7 +83,7 @@ describe("a partition", () => {
     it(`heals after more than deadRetention, without a seed on the other side, with ${protocol}`, () => {
       Simulation.runUnsafe({
         nodes: 6,
-        protocol: layer,
+        parts: layer,
         // the only seed stops before the partition, so that it cannot help to connect the nodes again
         gossip: { seeds: ["n0"] }
       }, (sim) =>
@@ -107,7 +107,7 @@ describe("a seed that does not answer at once", () => {
       const seeds = ["n0", "n1", "n2"]
       const joiners = ["a", "b", "c", "d"]
       Simulation.runUnsafe(
-        { nodes: seeds, seed: 1, protocol: layer, gossip: { seeds } },
+        { nodes: seeds, seed: 1, parts: layer, gossip: { seeds } },
         (sim) => Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
           yield* sim.inject(seeds.map((name) => Fault.pause(name, { for: "8 seconds" })))

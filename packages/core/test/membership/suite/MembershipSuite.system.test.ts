@@ -117,31 +117,31 @@ const faults: ReadonlyArray<{
 }> = [
   {
     what: "never refutes its death",
-    options: { protocol: deafSwim((update, context) => update.id !== context.id) },
+    options: { membership: deafSwim((update, context) => update.id !== context.id) },
     test: "a node refutes an update that declares it dead",
     says: /expected n4 to be alive again in an incarnation above \d+ within 30s, but n\d sees n4 as Dead/
   },
   {
     what: "never refutes its death after a pause",
-    options: { protocol: deafSwim((update, context) => update.id !== context.id) },
+    options: { membership: deafSwim((update, context) => update.id !== context.id) },
     test: "a paused node is declared dead, and returns when it resumes",
     says: /expected all nodes to agree within 30s, but n0 sees n4.* as Dead/
   },
   {
     what: "ignores leaves",
-    options: { protocol: deafSwim((update) => update._tag !== "Left") },
+    options: { membership: deafSwim((update) => update._tag !== "Left") },
     test: "all other nodes see a closed node as left, and never as dead",
     says: /expected n4 to have left within 3s, but n0 sees n4 as (Alive|Suspect)/
   },
   {
     what: "ignores new metadata",
-    options: { protocol: deafSwim((update) => update.metadata === undefined) },
+    options: { membership: deafSwim((update) => update.metadata === undefined) },
     test: "new metadata reach all nodes, and never revert",
     says: /expected all nodes to know the metadata of n1 within 3s, but n0 sees n1/
   },
   {
     what: "notices crashes too late",
-    options: { protocol: Swim.layer(), bounds: { crashed: "2 seconds" } },
+    options: { membership: Swim.layer(), bounds: { crashed: "2 seconds" } },
     test: "all nodes declare a crashed node dead, and declare no other node dead",
     says: /expected n4 to be dead within 2s, but n\d sees n4 as (Alive|Suspect)/
   },
@@ -150,7 +150,7 @@ const faults: ReadonlyArray<{
     options: {
       bounds: { healed: "2 seconds" },
       outage: "10 seconds",
-      protocol: Swim.layer({ probeInterval: "20 millis", probeTimeout: "5 millis", suspicionMultiplier: 1 }),
+      membership: Swim.layer({ probeInterval: "20 millis", probeTimeout: "5 millis", suspicionMultiplier: 1 }),
       links: { "a slow network": { latency: "40 millis" } }
     },
     test: "no node is declared dead without a failure",
@@ -158,38 +158,38 @@ const faults: ReadonlyArray<{
   },
   {
     what: "never reconnects to dead members",
-    options: { protocol: Swim.layer({ reconnectInterval: "24 hours" }) },
+    options: { membership: Swim.layer({ reconnectInterval: "24 hours" }) },
     test: "two halves of a cluster find each other again after a long partition",
     says: /expected all nodes to agree within 30s, but n\d sees n\d.* as Dead/
   },
   {
     what: "declares members dead from the minority side, contrary to its options",
-    options: { protocol: Swim.layer(), minorityDeclaresDeath: false },
+    options: { membership: Swim.layer(), minorityDeclaresDeath: false },
     test: "only a majority declares unreachable nodes dead",
     says: /saw Died of a running node/
   },
   {
     what: "declares members dead in an even split, contrary to its options",
-    options: { protocol: Swim.layer(), minorityDeclaresDeath: false },
+    options: { membership: Swim.layer(), minorityDeclaresDeath: false },
     test: "two halves of a cluster find each other again after a long partition",
     says: /saw Died of a running node/
   },
   {
     what: "declares no member dead from the minority side, contrary to its options",
-    options: { protocol: deafSwim((update) => update._tag !== "Dead"), bounds: { crashed: "5 seconds" } },
+    options: { membership: deafSwim((update) => update._tag !== "Dead"), bounds: { crashed: "5 seconds" } },
     test: "both sides of a partition declare each other dead",
     says: /expected both sides to declare each other dead within 5s/
   },
   {
     what: "does not report conflicts",
-    options: { protocol: silentOn("Conflict") },
+    options: { membership: silentOn("Conflict") },
     test: "all nodes report a conflict between two nodes with the same name",
     says: /expected all nodes to report a conflict over n1 within 5s, but n0 /
   },
   {
     what: "gives a disputed name to the last claimant",
     options: {
-      protocol: brokenSwim({
+      membership: brokenSwim({
         onEvent: (event) => {
           if (event._tag !== "Conflict") return [event]
           const { addresses: [, address], id } = event
@@ -210,20 +210,20 @@ const faults: ReadonlyArray<{
   },
   {
     what: "reports no changes of metadata and restarts",
-    options: { protocol: silentOn("Updated") },
+    options: { membership: silentOn("Updated") },
     test: "while nodes come and go, the changes that a node reports lead to the members that it lists",
     says: /n\d sees n\d as Alive .* but its changes say/
   },
   {
     what: "reports deaths too late",
-    options: { protocol: silentOn("Died") },
+    options: { membership: silentOn("Died") },
     test: "while nodes come and go, events arrive in a valid order",
     says: /n\d saw Joined of n\d/
   },
   {
     what: "sometimes returns an old incarnation",
     options: {
-      protocol: brokenSwim({
+      membership: brokenSwim({
         machine: (machine) => {
           let calls = 0
           return {
@@ -243,7 +243,7 @@ const faults: ReadonlyArray<{
   {
     what: "joins without an answer",
     options: {
-      protocol: brokenSwim({
+      membership: brokenSwim({
         machine: (machine) => ({ join: (seeds, onJoined) => machine.join(seeds, () => onJoined([])) })
       })
     },
@@ -253,7 +253,7 @@ const faults: ReadonlyArray<{
   {
     what: "cannot return after a leave",
     options: {
-      protocol: brokenSwim({
+      membership: brokenSwim({
         machine: (machine) => ({
           join: (seeds, onJoined) => machine.hasLeft ? onJoined([]) : machine.join(seeds, onJoined)
         })
@@ -265,7 +265,7 @@ const faults: ReadonlyArray<{
   {
     what: "exceeds the size of datagrams",
     options: {
-      protocol: brokenSwim({
+      membership: brokenSwim({
         machine: (machine) => ({ piggyback: (room, to) => machine.piggyback?.(room + 2000, to) ?? [] })
       })
     },
@@ -276,7 +276,7 @@ const faults: ReadonlyArray<{
   {
     what: "throws and restarts",
     options: {
-      protocol: brokenSwim({
+      membership: brokenSwim({
         machine: (_, context) => {
           if (context.id === "n1" && context.now < 10_000) {
             context.setTimer(10_000, () => {
@@ -310,12 +310,12 @@ describe("MembershipSuite", () => {
     const test of new Set(faults.filter(({ options }) => options.minorityDeclaresDeath !== false).map((f) => f.test))
   ) {
     it(`passes for Swim: ${test}`, () => {
-      assert.isUndefined(problemOf({ protocol: brokenSwim({}), bounds }, test))
+      assert.isUndefined(problemOf({ membership: brokenSwim({}), bounds }, test))
     })
   }
 
   it("reports the seed and the cluster size", () => {
-    const options = { protocol: Swim.layer(), bounds: { joined: 0 }, seed: "a seed", nodes: [6] }
+    const options = { membership: Swim.layer(), bounds: { joined: 0 }, seed: "a seed", nodes: [6] }
     const problem = problemOf(options, "nodes that join through one seed agree on the members")
     assert.match(problem!, /\(seed "a seed", 6 nodes on a calm network\)$/)
   })
@@ -323,7 +323,7 @@ describe("MembershipSuite", () => {
   it("accepts time limits that depend on the cluster size", () => {
     const asked: Array<number> = []
     const options: MembershipSuite.Options = {
-      protocol: Swim.layer(),
+      membership: Swim.layer(),
       nodes: [4, 9],
       bounds: (nodes) => (asked.push(nodes), { joined: nodes })
     }
@@ -333,7 +333,7 @@ describe("MembershipSuite", () => {
 
   it("refuses clusters with fewer than 4 nodes", () => {
     for (const nodes of [3, 4.5, 0]) {
-      const [only, ...others] = cases({ protocol: Swim.layer(), nodes: [nodes] })
+      const [only, ...others] = cases({ membership: Swim.layer(), nodes: [nodes] })
       assert.throws(() => only!.run(), RangeError, `received ${nodes}`)
       assert.isEmpty(others)
     }

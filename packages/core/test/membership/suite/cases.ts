@@ -15,7 +15,7 @@ import { traffic } from "./traffic.ts"
 
 /** Returns all tests of the suite. */
 export const cases = (options: Options): ReadonlyArray<Case> => {
-  const { protocol } = options
+  const { membership } = options
   const minorityDeclaresDeath = options.minorityDeclaresDeath ?? defaults.minorityDeclaresDeath
   return casesOf<Fixture, Setup>(options, {
     sizes: options.nodes ?? defaults.nodes,
@@ -23,7 +23,7 @@ export const cases = (options: Options): ReadonlyArray<Case> => {
     minimumSize: 4,
     boundsOf: (nodes) => boundsOf(defaults.bounds, options.bounds, nodes),
     run: ({ bounds, condition, link, nodes, seed }, test, setup) =>
-      runCase(condition, { nodes, seed, link, protocol, ...setup?.(nodes) }, (sim) =>
+      runCase(condition, { nodes, seed, link, parts: membership, ...setup?.(nodes) }, (sim) =>
         test({
           sim,
           names: sim.nodes.map((node) => node.name),

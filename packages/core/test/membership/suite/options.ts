@@ -27,7 +27,7 @@ export interface Bounds {
  */
 export interface Options extends ClusterOptions {
   /** The protocol, for example `Swim.layer()`. */
-  readonly protocol: Layer.Layer<MembershipProtocol, GossipError>
+  readonly membership: Layer.Layer<MembershipProtocol, GossipError>
 
   /**
    * Cluster sizes, 4 or more. Each test runs once for each of these sizes. The duration of a test grows with the square
@@ -55,7 +55,7 @@ export interface Options extends ClusterOptions {
  * nodes.
  */
 export const defaults:
-  { readonly [K in Exclude<keyof Options, "protocol" | "groups">]-?: Exclude<Options[K], undefined> } &
+  { readonly [K in Exclude<keyof Options, "membership" | "groups">]-?: Exclude<Options[K], undefined> } &
   {
     readonly bounds: Bounds
   } = {

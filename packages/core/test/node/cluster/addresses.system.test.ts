@@ -58,12 +58,12 @@ const changes = (sim: Simulation.Simulation<Alerts>, name: string) =>
 
 describe("a node that cannot be reached at its advertised address", () => {
   for (const [name, layerOfProtocol] of Object.entries(protocols)) {
-    const protocol = layerOfProtocol === undefined ? undefined : { protocol: layerOfProtocol }
+    const parts = layerOfProtocol === undefined ? undefined : { parts: layerOfProtocol }
 
     it(`${name}: stays a member in a cluster with IPv4 and IPv6 addresses`, () => {
       const addresses = (name: string): Simulation.Families => name === "n2" ? ["IPv4"] : ["IPv6", "IPv4"]
       Simulation.runUnsafe(
-        { nodes: 3, seed: 1, addresses, layer: Alerts.layer, ...protocol },
+        { nodes: 3, seed: 1, addresses, layer: Alerts.layer, ...parts },
         (sim) =>
           Effect.gen(function*() {
             yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -77,7 +77,7 @@ describe("a node that cannot be reached at its advertised address", () => {
     for (const reachable of [true, false]) {
       it(`${name}: exchanges messages from behind a NAT that ${reachable ? "forwards the port" : "admits only replies"}`, () => {
         Simulation.runUnsafe(
-          { nodes: 4, seed: 1, start: false, layer: Alerts.layer, ...protocol },
+          { nodes: 4, seed: 1, start: false, layer: Alerts.layer, ...parts },
           (sim) =>
             Effect.gen(function*() {
               yield* sim.network.setNat(sim.nodes[2]!.address, { outside, reachable })
@@ -91,7 +91,7 @@ describe("a node that cannot be reached at its advertised address", () => {
     }
 
     it(`${name}: exchanges messages after it has moved behind a NAT that admits only replies`, () => {
-      Simulation.runUnsafe({ nodes: 4, seed: 1, layer: Alerts.layer, ...protocol }, (sim) =>
+      Simulation.runUnsafe({ nodes: 4, seed: 1, layer: Alerts.layer, ...parts }, (sim) =>
         Effect.gen(function*() {
           // in this time, the node answers all its peers at its advertised address
           yield* sim.advance("20 seconds")
@@ -105,7 +105,7 @@ describe("a node that cannot be reached at its advertised address", () => {
 
     it(`${name}: exchanges messages after it has moved behind a NAT, in a cluster with a key`, () => {
       Simulation.runUnsafe(
-        { nodes: 4, seed: 1, layer: Alerts.layer, protocol: sealed },
+        { nodes: 4, seed: 1, layer: Alerts.layer, parts: sealed },
         (sim) =>
           Effect.gen(function*() {
             yield* sim.advance("20 seconds")
@@ -118,7 +118,7 @@ describe("a node that cannot be reached at its advertised address", () => {
 
     it(`${name}: exchanges messages after its NAT has stopped forwarding the port, in a cluster with a key`, () => {
       Simulation.runUnsafe(
-        { nodes: 4, seed: 1, layer: Alerts.layer, protocol: sealed },
+        { nodes: 4, seed: 1, layer: Alerts.layer, parts: sealed },
         (sim) =>
           Effect.gen(function*() {
             yield* sim.inject(Fault.nat("n2", { reachable: true }))
@@ -168,7 +168,7 @@ describe("a node that cannot be reached at its advertised address", () => {
       nodes: 3,
       seed: 1,
       addresses: (name) => name === "n2" ? ["IPv4"] : ["IPv6", "IPv4"],
-      protocol: Logger.layer([logger]) as Layer.Layer<never>,
+      parts: Logger.layer([logger]) as Layer.Layer<never>,
       minimumLogLevel: "Warn"
     }, (sim) => sim.advance("3 minutes"))
     assert.strictEqual(lines.length, 1, lines.join("\n"))
@@ -177,7 +177,7 @@ describe("a node that cannot be reached at its advertised address", () => {
 })
 
 describe("a node that restarts on the same socket, and advertises another address", () => {
-  for (const [name, protocol] of Object.entries(protocols)) {
+  for (const [name, parts] of Object.entries(protocols)) {
     for (const end of ["stop", "crash"] as const) {
       it(`${name}: is a member at its new address after a ${end}`, () => {
         let starts = 0
@@ -188,7 +188,7 @@ describe("a node that restarts on the same socket, and advertises another addres
         Simulation.runUnsafe({
           nodes: 3,
           seed: 1,
-          protocol: (node) => Layer.merge(protocol ?? Swim.layer(), node.name === "n2" ? layerMoved : Layer.empty)
+          parts: (node) => Layer.merge(parts ?? Swim.layer(), node.name === "n2" ? layerMoved : Layer.empty)
         }, (sim) =>
           Effect.gen(function*() {
             yield* sim.advance("10 seconds")

@@ -42,7 +42,7 @@ const run = <E>(
     seed,
     link,
     layer: Layer.provide(MemberRpc.layerServer(Api), handlers),
-    protocol: Logger.layer([Logger.make(({ message }) => seen.warnings.push(String(message)))]),
+    parts: Logger.layer([Logger.make(({ message }) => seen.warnings.push(String(message)))]),
     minimumLogLevel: "Warn"
   }, (sim) => Effect.flatMap(connect(sim, seen), test))
 }

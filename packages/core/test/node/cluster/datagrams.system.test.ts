@@ -87,8 +87,8 @@ describe("when datagrams are lost, messages and keys reach every node over strea
   for (const [name, layerOfProtocol] of Object.entries(protocols)) {
     for (const [title, fault] of Object.entries(blocked)) {
       it(`${name}: ${title}`, () => {
-        const protocol = layerOfProtocol === undefined ? undefined : { protocol: layerOfProtocol }
-        Simulation.runUnsafe({ nodes, seed: 1, layer, ...protocol }, (sim) =>
+        const parts = layerOfProtocol === undefined ? undefined : { parts: layerOfProtocol }
+        Simulation.runUnsafe({ nodes, seed: 1, layer, ...parts }, (sim) =>
           Effect.gen(function*() {
             yield* sim.advance("3 seconds")
             yield* sim.inject([fault])

@@ -26,7 +26,7 @@ describe("two clusters with the same name", () => {
       it(`stay separate if a node reuses the address of a crashed node from the other cluster after ${pause}, with ${protocol}`, () => {
         Simulation.runUnsafe({
           nodes: ["a", "b", "c", "x", "y", "z"],
-          protocol: layer,
+          parts: layer,
           layer: Routes.layer,
           gossip: ({ name }) => ({ seeds: [name < "x" ? "a" : "x"] }),
           start: false
@@ -95,7 +95,7 @@ describe("two members that restart with swapped addresses", () => {
   const protocols = { Swim: Swim.layer(), Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
   for (const [title, protocol] of Object.entries(protocols)) {
     it(`are known at their new addresses within 3 s, with ${title}`, () => {
-      Simulation.runUnsafe({ nodes: 5, protocol }, (sim) =>
+      Simulation.runUnsafe({ nodes: 5, parts: protocol }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
           const [, one, two] = sim.nodes

@@ -126,7 +126,7 @@ describe("a hostile member", () => {
   const replacing = (replace: (message: Message) => Message): Simulation.Options => ({
     nodes: 4,
     link: { latency: "10 millis" },
-    protocol: ({ name }) =>
+    parts: ({ name }) =>
       name === "n1"
         ? Layer.effect(
           Transport,
@@ -163,7 +163,7 @@ describe("a hostile member", () => {
   const transports = new Map<string, Transport["Service"]>()
   it.simulation("cannot send a query through two relays", {
     nodes: 4,
-    protocol: ({ name }) => Layer.effectDiscard(Transport.useSync((transport) => transports.set(name, transport)))
+    parts: ({ name }) => Layer.effectDiscard(Transport.useSync((transport) => transports.set(name, transport)))
   }, (sim) =>
     Effect.gen(function*() {
       yield* settle(sim)

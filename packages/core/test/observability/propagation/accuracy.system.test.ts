@@ -42,9 +42,9 @@ describe("with wrong clocks, the result is within 20% of the true time", () => {
   check("if each query waits longer than the canary", { nodes: 2 }, Fault.link(["n1"], { latency: 200 }, { at: 170 }))
   check("with a missing link to the origin", { nodes: 5 }, Fault.missingLink("n0", "n3"))
   check("with a link that carries nothing to the origin", { nodes: 5 }, Fault.oneWayPartition(["n3"], ["n0"]))
-  check("with direct mail", { nodes: 6, protocol: DirectMail.layer() })
-  check("with rumor mongering", { nodes: 10, protocol: RumorMongering.layer() })
-  check("with push-then-pull in rounds", { nodes: 10, protocol: PushThenPull.layer() })
+  check("with direct mail", { nodes: 6, parts: DirectMail.layer() })
+  check("with rumor mongering", { nodes: 10, parts: RumorMongering.layer() })
+  check("with push-then-pull in rounds", { nodes: 10, parts: PushThenPull.layer() })
   check("with a cluster key", { nodes: 4, gossip: { keys: Redacted.make(keyOf("canary")) } })
 })
 
@@ -87,7 +87,7 @@ class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
 it.simulation("a canary takes as long as a message of a topic", {
   nodes: 12,
   link: slow,
-  protocol: DirectMailWithRepair.layer({ fanOut: 2 }),
+  parts: DirectMailWithRepair.layer({ fanOut: 2 }),
   layer: News.layer
 }, (sim) =>
   Effect.gen(function*() {

@@ -50,10 +50,10 @@ export const cluster = <E>(
     E,
     Scope.Scope
   >,
-  protocol = Swim.layer()
+  parts = Swim.layer()
 ) =>
   Simulation.runUnsafe(
-    { nodes, seed: 1, protocol, layer: Players.layer, atMost: "1 day" },
+    { nodes, seed: 1, parts, layer: Players.layer, atMost: "1 day" },
     (sim: Sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })

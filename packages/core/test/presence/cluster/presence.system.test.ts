@@ -85,7 +85,7 @@ describe("presence", () => {
   })
 })
 
-describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
+describe.each(Object.entries(protocols))("presence with %s", (_, parts) => {
   it("the first read of a new node has all entries, also if they need several responses", () => {
     cluster(4, (sim) =>
       Effect.gen(function*() {
@@ -95,6 +95,6 @@ describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
         yield* sim.advance("10 seconds")
         yield* sim.start("n3")
         assert.strictEqual((yield* seen(sim, "n3")).length, 406)
-      }), protocol)
+      }), parts)
   })
 })

@@ -111,7 +111,7 @@ describe("presence", () => {
   })
 })
 
-describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
+describe.each(Object.entries(protocols))("presence with %s", (_, parts) => {
   for (const [nodes, apart] of [[2, "90 seconds"], [4, "3 seconds"], [4, "90 seconds"]] as const) {
     it(`lists no entry that was deleted during a partition of ${apart}, with ${nodes} nodes`, () => {
       cluster(nodes, (sim, entries) =>
@@ -122,7 +122,7 @@ describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
           yield* partition.heal
           const rest = entries(...sim.running()).filter((entry) => !entry.includes("common"))
           yield* until(sim, sim.running(), rest, "1 minute")
-        }), protocol)
+        }), parts)
     })
   }
 
@@ -134,7 +134,7 @@ describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
         yield* sim.start("n3")
         yield* players(sim, "n3", (players) => players.set("new", 7))
         yield* until(sim, sim.running(), [...entries("n0", "n1", "n2"), "n3/new=7"], "30 seconds")
-      }), protocol)
+      }), parts)
   })
 
   it("a node follows an owner that restarts and leaves behind a missing link", () => {
@@ -147,6 +147,6 @@ describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
         yield* until(sim, sim.running(), [...entries("n0", "n1"), "n2/new=7"], "15 seconds")
         yield* sim.stop("n2")
         yield* until(sim, sim.running(), entries("n0", "n1"), "30 seconds")
-      }), protocol)
+      }), parts)
   })
 })

@@ -113,7 +113,7 @@ export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpt
   // nodes that are new or have a new address find the others through this host name
   hosts: { "gossip.local": ({ node, running }) => running.length === 0 ? [node] : running },
   gossip: { seeds: ["gossip.local"] },
-  protocol: Swim.layer({ reconnectInterval: "5 seconds" }),
+  parts: Swim.layer({ reconnectInterval: "5 seconds" }),
   layer: Layer.provideMerge(Layer.effect(View, View.make), Jobs.layer),
   title: "presence",
   faults: Arbitrary.map(

@@ -34,7 +34,7 @@ export interface Bounds {
 /** Options of the suite. */
 export interface Options {
   /** Parts of each node, for example `PeerSelection.layerRing`. Default: none. */
-  readonly protocol?: Layer.Layer<never, GossipError> | undefined
+  readonly parts?: Layer.Layer<never, GossipError> | undefined
 
   /** The option `replication` of each node. */
   readonly replication?: Replication.Options | undefined
@@ -279,7 +279,7 @@ const tests: ReadonlyArray<Test> = [
 
 /** Returns the tests of the suite. */
 export const cases = (options: Options): ReadonlyArray<Case> => {
-  const { nodes = defaults.nodes, protocol, replication, seed = defaults.seed } = options
+  const { nodes = defaults.nodes, parts, replication, seed = defaults.seed } = options
   const tooSmall = checkSize(nodes, 3)
   if (tooSmall !== undefined) return [tooSmall]
   const names = Array.from({ length: nodes }, (_, index) => `n${index}`)
@@ -290,7 +290,7 @@ export const cases = (options: Options): ReadonlyArray<Case> => {
     name,
     run: () =>
       Simulation.runUnsafe(
-        { nodes: names, seed: `${seed}/${name}`, link, protocol, gossip: { replication }, layer },
+        { nodes: names, seed: `${seed}/${name}`, link, parts, gossip: { replication }, layer },
         (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "1 minute" }), run(sim, settings))
       )
   }))

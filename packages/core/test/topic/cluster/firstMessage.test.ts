@@ -30,7 +30,7 @@ describe("messages from before the join", () => {
   for (const [name, strategy] of Object.entries({ DirectMailWithRepair, DirectMail, PushThenPull, RumorMongering })) {
     it.simulation(
       `leave at the join, with ${name}`,
-      { ...options, protocol: strategy.layer() },
+      { ...options, parts: strategy.layer() },
       (sim) => Effect.andThen(start(sim), runJob(sim, ["small", "large".repeat(1000), "huge".repeat(20_000)]))
     )
   }

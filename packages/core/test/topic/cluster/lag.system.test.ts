@@ -16,7 +16,7 @@ class Alarm extends Topic.Service<Alarm>()("test/Alarm", { payload: Schema.Uint8
 type Sim = Simulation.Simulation<Bulk | Alarm>
 
 const run = <E>(
-  options: Pick<Simulation.Options<Bulk>, "nodes" | "seed" | "gossip" | "protocol">,
+  options: Pick<Simulation.Options<Bulk>, "nodes" | "seed" | "gossip" | "parts">,
   test: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) =>
   Simulation.runUnsafe(
@@ -116,7 +116,7 @@ describe("a slow member", () => {
   it.each([
     ["in its zone", "n2", "n3", zoned],
     ["in its zone", "n3", "n2", zoned],
-    ["in its group", "n1", "n2", { nodes: 5, protocol: DirectMailWithRepair.layer({ fanOut: 2 }) }]
+    ["in its group", "n1", "n2", { nodes: 5, parts: DirectMailWithRepair.layer({ fanOut: 2 }) }]
   ])("is replaced as a relay %s (%s)", (_, slow, other, options) => {
     run(options, (sim) =>
       Effect.gen(function*() {

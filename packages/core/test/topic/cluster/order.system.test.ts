@@ -32,7 +32,7 @@ const options = { nodes: 3, layer: Layer.merge(News.layer, Loose.layer) }
 const shortRetention = { ...options, gossip: { broadcast: { retention: "10 seconds" } } } as const
 const noRepair = {
   ...options,
-  protocol: DirectMail.layer(),
+  parts: DirectMail.layer(),
   gossip: { broadcast: { antiEntropy: { mode: "off" } } }
 } as const
 /** Only a request to the publisher repairs a loss soon. */

@@ -261,7 +261,7 @@ export const search = (seed: number, hasZones = false, totals: Counts = {}): str
       leaveTimeout,
       broadcast: faults === harsh ? { retention, dedupWindow: "30 seconds", ...smallStore } : { retention }
     }),
-    protocol: () => Layer.mergeAll(detector.layer(), protocols[seed % protocols.length]!),
+    parts: () => Layer.mergeAll(detector.layer(), protocols[seed % protocols.length]!),
     layer: ({ name }) => history.layer(name),
     program: Effect.fnUntraced(
       function*(sim: Simulation.Simulation) {

@@ -36,7 +36,7 @@ describe("after an outage that is longer than the retention, a subscriber gets a
     for (const cutOff of [["n3"], ["n2", "n3"]]) {
       it.simulation(
         `if the publisher has ended, with ${name} and ${cutOff.join(" and ")} cut off`,
-        { ...options, nodes: 5, protocol: protocol.layer() },
+        { ...options, nodes: 5, parts: protocol.layer() },
         (sim) =>
           Effect.gen(function*() {
             const heard = yield* publishDuring(sim, Fault.partition(cutOff))
@@ -101,7 +101,7 @@ describe("after an outage that is longer than the retention, a subscriber gets a
 
   it.simulation(
     "as soon as the retention has passed, if Heartbeat needs over 30 s to notice a split",
-    { ...options, protocol: Heartbeat.layer({ phiThreshold: 10 }) },
+    { ...options, parts: Heartbeat.layer({ phiThreshold: 10 }) },
     (sim) =>
       Effect.gen(function*() {
         const heard = yield* publishDuring(sim, Fault.partition(["n2", "n3"]))
@@ -113,7 +113,7 @@ describe("after an outage that is longer than the retention, a subscriber gets a
   for (const nodes of [4, 5]) {
     it.simulation(
       `if a missing link has made ClusterBus suspect the publisher long before a split of ${nodes} nodes`,
-      { ...options, nodes, protocol: ClusterBus.layer() },
+      { ...options, nodes, parts: ClusterBus.layer() },
       (sim) =>
         Effect.gen(function*() {
           const heard = yield* publishDuring(sim, Fault.partition(["n0"], ["n3"]))

@@ -42,8 +42,8 @@ it("never refuses a loop that awaits each call, even if one message exceeds the 
 
 it("logs the loss of messages that do not fit into the store before the join", () => {
   const lines: Array<unknown> = []
-  const protocol = Logger.layer([Logger.make(({ message }) => lines.push(message))])
-  const options = { nodes: 1, layer: Feed.layer, protocol, gossip: { broadcast: { maxRumors: 4 } } }
+  const parts = Logger.layer([Logger.make(({ message }) => lines.push(message))])
+  const options = { nodes: 1, layer: Feed.layer, parts, gossip: { broadcast: { maxRumors: 4 } } }
   Simulation.runUnsafe(
     { ...options, minimumLogLevel: "Warn" },
     Effect.fnUntraced(function*(sim) {

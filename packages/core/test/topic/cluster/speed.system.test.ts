@@ -36,7 +36,7 @@ type Sim = Simulation.Simulation<News | Prices>
 const smallStore = { broadcast: { maxBytes: 2 * 1024 * 1024 } }
 
 const run = <E>(
-  options: Partial<Pick<Simulation.Options<News>, "nodes" | "gossip" | "protocol" | "link">>,
+  options: Partial<Pick<Simulation.Options<News>, "nodes" | "gossip" | "parts" | "link">>,
   test: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) =>
   Simulation.runUnsafe(
@@ -95,10 +95,10 @@ describe("a busy topic", () => {
 
   it.each([
     ["the default strategy", {}],
-    ["relays", { nodes: 7, protocol: DirectMailWithRepair.layer({ fanOut: 2 }) }],
-    ["direct mail", { protocol: DirectMail.layer() }],
-    ["rumor mongering", { protocol: RumorMongering.layer() }],
-    ["push-then-pull", { protocol: PushThenPull.layer() }],
+    ["relays", { nodes: 7, parts: DirectMailWithRepair.layer({ fanOut: 2 }) }],
+    ["direct mail", { parts: DirectMail.layer() }],
+    ["rumor mongering", { parts: RumorMongering.layer() }],
+    ["push-then-pull", { parts: PushThenPull.layer() }],
     ["a latency of 100 ms", { link: { latency: 100 } }]
   ])("loses nothing of two floods that exceed the store, with %s", (_, options) => {
     run({ gossip: smallStore, ...options }, (sim) =>
@@ -149,7 +149,7 @@ describe("a busy topic", () => {
     ["cannot send to the publisher", {}, Fault.oneWayPartition(["n2"], ["n0"])],
     ["gets nothing from the publisher", {}, Fault.oneWayPartition(["n0"], ["n2"])],
     ["shares its missing links with others", { nodes: 6 }, Fault.link(["n0"], { loss: 1 }, { to: ["n2", "n3", "n4"] })],
-    ["has no link, with rumor mongering", { protocol: RumorMongering.layer() }, Fault.missingLink("n0", "n2")]
+    ["has no link, with rumor mongering", { parts: RumorMongering.layer() }, Fault.missingLink("n0", "n2")]
   ])("delivers ordinary traffic to a member that %s, and reports what it loses of a flood", (_, options, fault) => {
     run({ gossip: smallStore, ...options }, (sim) =>
       Effect.gen(function*() {

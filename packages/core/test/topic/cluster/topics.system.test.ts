@@ -21,7 +21,7 @@ describe("a topic", () => {
       roundInterval: "1 second"
     })
     Simulation.runUnsafe(
-      { nodes, seed: 1, layer: Reports.layer, protocol: strategy, link: { latency: 100 } },
+      { nodes, seed: 1, layer: Reports.layer, parts: strategy, link: { latency: 100 } },
       (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "20 seconds" })

@@ -93,7 +93,7 @@ it("one lost small batch is repaired by two messages", () => {
   // direct mail sends a rumor only once, and anti-entropy comes too late
   const gossip = { broadcast: { antiEntropy: { interval: "50 seconds" } } } as const
   Simulation.runUnsafe(
-    { nodes: 2, layer: Reports.layer, protocol: DirectMail.layer(), gossip },
+    { nodes: 2, layer: Reports.layer, parts: DirectMail.layer(), gossip },
     (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })

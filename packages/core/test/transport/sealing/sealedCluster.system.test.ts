@@ -38,7 +38,7 @@ const test = <E>(
     Simulation.runUnsafe({
       nodes: names,
       gossip: { seeds: names },
-      protocol: ({ name }) =>
+      parts: ({ name }) =>
         setup.mode === "plain" ? Layer.empty : layerKeyFile(() => setup.files[name] ?? oldKey, setup.mode),
       layer: Layer.mergeAll(Load.layer, Data.layer, layerCalls)
     }, (sim) => Effect.andThen(agree(sim), Effect.gen(() => program(sim, setup))))
@@ -126,7 +126,7 @@ describe("a sealed cluster", () => {
       nodes: 2,
       gossip: { seeds: ["n0"] },
       minimumLogLevel: "Warn",
-      protocol: ({ name }) => name === "n0" ? logger : Layer.merge(logger, layerKeyFile(() => oldKey))
+      parts: ({ name }) => name === "n0" ? logger : Layer.merge(logger, layerKeyFile(() => oldKey))
     }, (sim) => sim.advance("1 second"))
     assert.include(log, "this node has no cluster key")
     assert.include(log, "the peer has no cluster key")

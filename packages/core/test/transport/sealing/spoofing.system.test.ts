@@ -39,7 +39,7 @@ const run = <A, E>(seed: number, program: (sim: Sim, router: Router) => Effect.E
       nodes: 3,
       seed,
       layer: Flags.layer,
-      protocol: ({ name }) => name === "n0" ? Layer.provide(Sealed, Routed) : Sealed
+      parts: ({ name }) => name === "n0" ? Layer.provide(Sealed, Routed) : Sealed
     },
     (sim) => Effect.andThen(sim.advance("35 seconds"), program(sim, router))
   )

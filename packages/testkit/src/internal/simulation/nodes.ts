@@ -48,7 +48,7 @@ import type {
   Families,
   Host,
   Options,
-  ProtocolLayer,
+  Parts,
   SeenEvent,
   Services,
   SimulatedNode,
@@ -390,7 +390,7 @@ const layerDefaultProtocol = Layer.unwrap(
   Effect.map(Effect.serviceOption(MembershipProtocol), (own) => Option.isSome(own) ? Layer.empty : Swim.layer())
 )
 
-/** Creates the function that returns the layer of a node's next process: its protocol, `Gossip` and the application. */
+/** Creates the function that returns the layer of a node's next process: its parts, `Gossip` and the application. */
 const makeLayerOf = <R, E>(
   options: Options<R, E>,
   all: ReadonlyArray<Node<R>>,
@@ -410,14 +410,14 @@ const makeLayerOf = <R, E>(
       node.earlyReadiness = readiness
       return Effect.sleep(startup)
     }))
-    const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
-    // The cast claims services that `options.protocol` may not provide. A missing membership protocol does no harm,
+    const chosen = typeof options.parts === "function" ? options.parts(info, index) : options.parts
+    // The cast claims services that `options.parts` may not provide. A missing membership protocol does no harm,
     // because `layerDefaultProtocol` adds Swim below. Other services, such as `PhiDetector`, have no such default.
     // `Gossip.layer` fails if one of its options asks for a missing service with the value `byo` ("bring your own").
-    const protocol = (chosen ?? Layer.empty) as Layer.Layer<
+    const parts = (chosen ?? Layer.empty) as Layer.Layer<
       Exclude<Gossip.Requirements<"byo", "byo">, Transport> | PhiDetector | Quorum,
       Gossip.StartError | TransportError | GossipError,
-      Layer.Services<ProtocolLayer>
+      Layer.Services<Parts>
     >
     const given = typeof options.gossip === "function" ? options.gossip(info, index) : options.gossip ?? {}
     const seeds = given.seeds ?? defaultSeeds()
@@ -427,7 +427,7 @@ const makeLayerOf = <R, E>(
       ...(seeds === undefined ? {} : { seeds: seeds.map((seed) => seedAddress(seed, info.addresses)) })
     }).pipe(
       Layer.provide(layerDefaultProtocol),
-      Layer.provideMerge(protocol),
+      Layer.provideMerge(parts),
       (layer) => startup > 0 ? Layer.provideMerge(delay, layer) : layer
     )
     const { layer } = options

@@ -10,7 +10,7 @@ const stepsOf = <E>(options: Simulation.RunOptions, program: Simulation.Program<
 describe("the steps of a run", () => {
   it("say why nodes with different membership protocols do not agree", () => {
     const steps = stepsOf(
-      { nodes: 2, protocol: (_, index) => index === 0 ? Swim.layer() : ClusterBus.layer() },
+      { nodes: 2, parts: (_, index) => index === 0 ? Swim.layer() : ClusterBus.layer() },
       (sim) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
     )
     assert.match(steps, /n\d warns: .*membership protocol/)

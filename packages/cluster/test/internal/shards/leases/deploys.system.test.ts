@@ -29,7 +29,7 @@ const crashesFrom = (first: number): Event =>
 
 const check = (
   title: string,
-  options: ReturnType<typeof cluster> & { readonly protocol?: Simulation.ProtocolLayer },
+  options: ReturnType<typeof cluster> & { readonly parts?: Simulation.Parts },
   event: Event,
   { longest, starts = Infinity }: { readonly longest: number; readonly starts?: number }
 ) => {
@@ -67,7 +67,7 @@ describe("with a lease store", () => {
   check("a frozen process", three, freeze, { longest: 4500 })
   check("a blocked event loop restarts nothing", three, block, { longest: 1700, starts: 0 })
   check("the store stalls for 5 s", three, inject(13, Fault.storeOutage({ for: "5 seconds" })), { longest: 7500 })
-  for (const [name, protocol] of Object.entries({ ClusterBus: ClusterBus.layer(), Heartbeat: Heartbeat.layer() })) {
-    check(`1 of 2 crashes with ${name}`, { ...two, protocol }, crash("n1"), { longest: 4500 })
+  for (const [name, parts] of Object.entries({ ClusterBus: ClusterBus.layer(), Heartbeat: Heartbeat.layer() })) {
+    check(`1 of 2 crashes with ${name}`, { ...two, parts }, crash("n1"), { longest: 4500 })
   }
 })

@@ -99,10 +99,10 @@ for (const [name, application] of Object.entries(applications)) {
     }))
 }
 
-for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: ClusterBus.layer() })) {
+for (const [name, parts] of Object.entries({ Swim: Swim.layer(), ClusterBus: ClusterBus.layer() })) {
   it.simulation(
     `a missing link moves no shard, with ${name}`,
-    { ...cluster(3), protocol },
+    { ...cluster(3), parts },
     (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("3 seconds")
@@ -118,7 +118,7 @@ for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: 
   for (const [nodes, group] of [[2, ["n0", "n1"]], [3, ["n0", "n2"]]] as const) {
     it.simulation(`keeps no shard after an outage of the store at the cut-off one of ${nodes} runners, with ${name}`, {
       ...cluster(nodes),
-      protocol
+      parts
     }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("3 seconds")

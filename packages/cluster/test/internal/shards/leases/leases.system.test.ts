@@ -129,8 +129,8 @@ it.simulation("a call runs again after a reset of its connection", options, (sim
 
 it("a call waits while its link is missing, and the caller logs the link", () => {
   let log = ""
-  const protocol = Logger.layer([Logger.make(({ message }) => log += String(message))])
-  Simulation.runUnsafe({ ...options, nodes: 3, protocol }, (sim) =>
+  const parts = Logger.layer([Logger.make(({ message }) => log += String(message))])
+  Simulation.runUnsafe({ ...options, nodes: 3, parts }, (sim) =>
     Effect.gen(function*() {
       const { host, other, starts } = yield* started(sim)
       yield* sim.inject(Fault.missingLink(other, host, { for: "15 seconds" }))
@@ -271,10 +271,10 @@ it.simulation(
     })
 )
 
-for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: ClusterBus.layer() })) {
+for (const [name, parts] of Object.entries({ Swim: Swim.layer(), ClusterBus: ClusterBus.layer() })) {
   it.simulation(`all shards are served while a runner reaches neither the store nor two others, with ${name}`, {
     ...cluster(5),
-    protocol
+    parts
   }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })

@@ -63,7 +63,7 @@ const rules: ReadonlyArray<Rule> = [
   {
     kind: "WrongProtocol",
     describe: ({ settings: { protocol } }) => protocol && `the membership protocol ${protocol}`,
-    remedy: "Give all nodes the same `protocol` (GOSSIP_PROTOCOL)."
+    remedy: "Give all nodes the same `membership` (GOSSIP_MEMBERSHIP)."
   },
   {
     kind: "WrongLeases",
