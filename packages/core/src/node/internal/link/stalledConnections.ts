@@ -15,7 +15,7 @@
  *
  * The series ends, and the problem with it, if
  *
- * - too many probes get no answer in time,
+ * - too many probes get no answer in time, or were not sent because this process stood still,
  * - the member is no longer live,
  * - no connection has failed for a minute, or
  * - a connection opens, and the last failure was an attempt to open one. A new connection proves nothing after other
@@ -57,9 +57,11 @@ interface Series {
   readonly firstAt: number
   lastAt: number
   failures: number
-  wasLastOpen: boolean
-  /** The latest probes, the oldest first. */
-  readonly probes: Array<{ readonly nonce: number; isAnswered: boolean }>
+  lastFailure: Failure
+  /** The time of the last probe, or else of the first failure. */
+  probedAt: number
+  /** The latest probes, the oldest first. A probe that this node has skipped has no nonce. */
+  readonly probes: Array<{ readonly nonce?: number; isAnswered: boolean }>
 }
 
 type Context = Pick<KernelContext<Message>, "address" | "now" | "send" | "setTimer" | "warn">
@@ -82,18 +84,16 @@ export class StalledConnections {
   /** Called when a connection with a peer has failed, whichever side has opened it. */
   failed(peer: Peer, failure: Failure): void {
     if (!this.#isTestable(peer)) return
-    const { now } = this.#context
     const known = this.#series.get(peer.address)
-    const series = known?.member.id === peer.id ? known : this.#start(peer)
+    const series = known?.member.id === peer.id ? known : this.#start(peer, failure)
     series.failures++
-    series.lastAt = now
-    series.wasLastOpen = failure.wasOpen
-    if (series.failures >= minFailures && now - series.firstAt >= minDuration) this.#report(series, failure)
+    series.lastAt = this.#context.now
+    series.lastFailure = failure
   }
 
   /** Called when this node has opened a connection to a peer. */
   opened({ address }: Peer): void {
-    if (this.#series.get(address)?.wasLastOpen === false) this.#series.delete(address)
+    if (this.#series.get(address)?.lastFailure.wasOpen === false) this.#series.delete(address)
   }
 
   /** Called for each `PathAck`, also if it answers a probe of `paths.ts`. */
@@ -111,9 +111,9 @@ export class StalledConnections {
     return this.#series.get(series.member.address) === series
   }
 
-  #start(member: Peer): Series {
+  #start(member: Peer, lastFailure: Failure): Series {
     const { now } = this.#context
-    const series: Series = { member, firstAt: now, lastAt: now, failures: 0, wasLastOpen: false, probes: [] }
+    const series: Series = { member, firstAt: now, lastAt: now, failures: 0, lastFailure, probedAt: now, probes: [] }
     this.#series.set(member.address, series)
     this.#context.setTimer(probeInterval, () => this.#probeOrEnd(series))
     return series
@@ -122,20 +122,28 @@ export class StalledConnections {
   #probeOrEnd(series: Series): void {
     if (!this.#isCurrent(series)) return
     const context = this.#context
-    const { lastAt, member, probes } = series
+    const { failures, firstAt, lastAt, member, probedAt, probes } = series
+    // If this process has stood still, the probes that it has skipped count as missed. Its own stalls make connections
+    // time out too, and must not look like a firewall.
+    const skipped = Math.min(probeWindow, Math.floor((context.now - probedAt) / probeInterval) - 1)
+    for (let count = 0; count < skipped; count++) probes.push({ isAnswered: false })
+    probes.splice(0, Math.max(0, probes.length - probeWindow))
     const missed = probes.filter(({ isAnswered }) => !isAnswered).length
     if (missed > maxMissed || !this.#isTestable(member) || context.now - lastAt >= maxPause) {
       this.#series.delete(member.address)
       return
     }
+    const hasNewFailure = lastAt >= probedAt
+    if (hasNewFailure && failures >= minFailures && lastAt - firstAt >= minDuration) this.#report(series)
     const nonce = this.#nextNonce++
     probes.push({ nonce, isAnswered: false })
-    if (probes.length > probeWindow) probes.shift()
+    series.probedAt = context.now
     context.send(member.address, { _tag: "PathProbe", sender: context.address, nonce })
     context.setTimer(probeInterval, () => this.#probeOrEnd(series))
   }
 
-  #report(series: Series, { problem, wasOpen }: Failure): void {
+  #report(series: Series): void {
+    const { problem, wasOpen } = series.lastFailure
     const { address, id } = series.member
     const symptom = wasOpen ? "open connections with it keep stalling" : `connections to it do not open (${problem})`
     this.#context.warn(

@@ -1,0 +1,52 @@
+import { assert, describe, it } from "@effect/vitest"
+import { constVoid } from "effect/Function"
+import * as Address from "../../../src/Address.ts"
+import { StalledConnections } from "../../../src/node/internal/link/stalledConnections.ts"
+
+const member = { id: "n1", address: Address.fromStringUnsafe("10.0.0.2:7946") }
+
+/**
+ * Returns whether a node warns within a minute in which all its connections time out, and all its probes are answered.
+ *
+ * @param step the process runs only once in this many milliseconds, and stands still in between
+ */
+const warnsAt = (step: number): boolean => {
+  let now = 0
+  let hasWarned = false
+  let timers: Array<{ readonly at: number; readonly action: () => void }> = []
+  const connections: StalledConnections = new StalledConnections(
+    {
+      address: Address.fromStringUnsafe("10.0.0.1:7946"),
+      get now() {
+        return now
+      },
+      send: (sender, { nonce }) => connections.acknowledged({ _tag: "PathAck", sender, nonce }),
+      setTimer: (delay, action) => {
+        timers.push({ at: now + delay, action })
+        return { cancel: constVoid }
+      },
+      warn: () => {
+        hasWarned = true
+      }
+    },
+    { get: () => member },
+    () => false
+  )
+  for (; now < 60_000; now += step) {
+    connections.failed(member, { wasOpen: false, problem: "it has not answered for 10 s" })
+    const due = timers.filter(({ at }) => at <= now)
+    timers = timers.filter(({ at }) => at > now)
+    for (const { action } of due) action()
+  }
+  return hasWarned
+}
+
+describe("connections that keep failing", () => {
+  it.each([100, 1500])("cause a warning in a process that runs every %i ms", (step) => {
+    assert.isTrue(warnsAt(step))
+  })
+
+  it.each([3000, 11_000])("cause no warning in a process that keeps standing still for %i ms", (step) => {
+    assert.isFalse(warnsAt(step))
+  })
+})
