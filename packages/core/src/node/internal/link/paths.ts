@@ -435,7 +435,8 @@ export class Paths {
   #start(path: Path, size: number): void {
     const check = this.#newCheck(path, size)
     this.#attempt(path)
-    // The check is thorough if its failure could lead to a warning.
+    // The check is thorough if its failure could lead to a warning. This is the case if only connections reach the peer,
+    // or if the node has finished its search for a size limit, and now checks a size above that limit.
     const isFaultSuspected = path.limit === 0 ? path.isStreamed : path.limit <= size && path.lost === undefined
     if (!isFaultSuspected || path.isReported) return
     if (size > 0) {

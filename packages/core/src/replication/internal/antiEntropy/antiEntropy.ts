@@ -156,6 +156,7 @@ export class AntiEntropy {
   receive({ clock, collections, echo, tentative = false }: Summary, peer: Member): void {
     const { clock: { members: clocks }, now } = this.#context
     const isClockDifferent = Math.abs(clock - now - clocks.own) > clocks.tolerance
+    // A time that is far behind may only have been read late. Use it only if `echo` shows that the summary is recent.
     const isPromptAnswer = echo !== undefined && Math.abs(clocks.own + now - echo) <= clocks.tolerance
     if (isPromptAnswer || !clocks.mayBeLate(clock - now)) clocks.receive(peer.id, clock - now, tentative)
     const byHash = new Map([...this.#collections.values()].map((collection) => [collection.nameHash, collection]))

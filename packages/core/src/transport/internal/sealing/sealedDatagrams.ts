@@ -39,7 +39,7 @@ const possibleScan = { mayBeScan: true }
 interface Waiting {
   readonly from: Address
   readonly opened: Opened
-  /** Why its timestamp is wrong by more than 30 s. Undefined if the timestamp is not. */
+  /** Why its timestamp is wrong by more than 30 s. Undefined if the datagram waits only because its session is new. */
   readonly staleCause: StaleCause | undefined
 }
 

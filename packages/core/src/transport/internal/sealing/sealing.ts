@@ -32,7 +32,7 @@ const explanations = {
   RemovedKey: "this node has removed the last key that it shared with the peer. Give all nodes the same keys",
   BadSeal: "the message is not authentic. Look for an attacker, or for a device that changes traffic",
   StaleClock: "the timestamp is wrong by more than 30 s, so the sender must answer a challenge. Check both clocks",
-  Replay: "the message is a duplicate, or was sent before this process started. " +
+  Replay: "the message is a duplicate, is very late, or was sent before this process started. " +
     "If this happens often, somebody replays recorded traffic",
   Unproven: "the sender has not answered a challenge. Check that datagrams pass in both directions",
   SlowHandshake: "the peer has not finished its handshake in time. " +

@@ -103,8 +103,10 @@ export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
 /**
  * The likely reason why an envelope is `StaleClock`. It decides only what the node reports, and never what it accepts.
  *
- * - `Copy`: the node has had this envelope or much later ones before, or the envelope is older than this process.
- * - `Clock`: a delay cannot explain the timestamp, because it is in the future, or before the start of this process.
+ * - `Copy`: the node has already accepted this envelope, or much later ones. The cause is also `Copy` if the node knows
+ *   the sender's clock, and the envelope was sealed before this process started.
+ * - `Clock`: a delay cannot explain the timestamp. It is in the future, or it is before the start of this process while
+ *   the node does not know the sender's clock yet.
  * - `Delay`: the envelope may only have waited, for example in the socket of a frozen process. The sender's clock may
  *   also be behind, which only a proof can show.
  */
