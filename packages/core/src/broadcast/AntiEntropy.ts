@@ -7,7 +7,7 @@
  *
  * A `Strategy` spreads a new update quickly, but can miss a node. Anti-entropy is slower, but it never stops. A
  * comparison begins with a checksum, so nodes with equal data exchange only a few bytes. `PeerSelection` chooses the
- * peer.
+ * peer. With {@link layerOnly}, a node spreads updates by anti-entropy alone.
  *
  * The `mode` is the direction of the data, as seen from the node that starts the comparison. Let p be the share of the
  * nodes that lack an update:
@@ -27,7 +27,11 @@
  *
  * **Gotchas**
  *
- * Anti-entropy of topics repairs a loss only within the `retention` of `Broadcast.Options`.
+ * - Anti-entropy of topics repairs a loss only within the `retention` of `Broadcast.Options`.
+ * - With `pushPull`, a node without recent rumors starts no comparison of rumors, unless it uses {@link layerOnly}. This
+ *   saves an idle node one datagram in each interval.
+ * - An empty copy of a map or a CRDT is filled in every mode.
+ * - Give all nodes the same mode. For example, a node with `push` gets no repairs if all its peers use `pull`.
  *
  * **Example** (Comparing less often)
  *
@@ -43,9 +47,14 @@
  *
  * @since 0.1.0
  */
+import * as Effect from "effect/Effect"
+import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import { duration, literals } from "../internal/optionSchema.ts"
+import { layerPart } from "../internal/parts.ts"
 import { Mode, Strategy as Comparison } from "../reconciliation/reconcilable.ts"
+import { antiEntropyOnly } from "./internal/strategies/kinds.ts"
+import { Strategy } from "./Strategy.ts"
 
 const interval = duration("1 second", { minimum: "10 millis", maximum: "1 hour" })
 
@@ -100,3 +109,44 @@ export const ReplicaOptions = Schema.Struct({
  * @since 0.1.0
  */
 export type ReplicaOptions = typeof ReplicaOptions.Encoded
+
+/**
+ * A strategy that sends nothing, so that only anti-entropy spreads an update. See {@link layerOnly}.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const only: Strategy = {
+  kind: antiEntropyOnly,
+  name: "anti-entropy-only",
+  // The strategy never requests a round, so this value has no effect.
+  roundInterval: 1000,
+  make: () => ({
+    onRumor: () => {},
+    onDuplicate: () => {},
+    receive: () => {},
+    onRound: () => false,
+    forget: () => {}
+  })
+}
+
+/**
+ * Makes a node, a topic, a map or a CRDT spread its updates by anti-entropy alone: the SI model of Demers et al.
+ *
+ * **When to use**
+ *
+ * Use it to study the three modes, of which `pushPull` is then the fastest. An update needs O(log n) intervals to reach
+ * n nodes, so any other strategy is faster.
+ *
+ * **Gotchas**
+ *
+ * - A rumor begins to spread only after `settling`, and stops at the end of the `retention`. With the mode `off`, it
+ *   does not spread.
+ * - A `Topic` also asks its publisher for missing messages, which hides the differences between the modes. To see them,
+ *   use `Broadcast` or a map.
+ * - A node that leaves still hands its updates to other members.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerOnly: Layer.Layer<Strategy> = layerPart(Strategy, "AntiEntropy", Effect.succeed(only))

@@ -56,7 +56,8 @@ export interface Selector {
   readonly next: (count: number) => ReadonlyArray<Peer>
   /**
    * Whether any live member is an acceptable recipient. If true, the node adds periodic messages to datagrams that it
-   * sends for other reasons. Default: false.
+   * sends for other reasons. If false, the node compares its maps and CRDTs with the chosen peers, and in every 30th
+   * interval also with a random member, so that all copies become equal with any selector. Default: false.
    */
   readonly acceptsAnyPeer?: boolean
 }
@@ -131,10 +132,19 @@ export const shuffledRoundRobin: PeerSelection = {
  * Sorts the nodes by name, and chooses the nodes that follow this node. The list wraps around from the last node to the
  * first.
  *
+ * **Details**
+ *
+ * A ring is broken at a node that cannot reach its successor. For a map or a CRDT, it is also broken at each node that
+ * has not opened that map or CRDT. So in every 30th interval of anti-entropy, a node also compares its maps and CRDTs with
+ * a random member. All copies then still become equal, but this can take minutes with the default interval.
+ *
  * **Gotchas**
  *
  * If each node sends a rumor only to its successor, the rumor needs `n - 1` hops to reach `n` nodes. If one of these
  * nodes fails, the rumor does not get any further.
+ *
+ * Anti-entropy of topics never leaves the ring, and moves a rumor by about one node per interval. So it does not repair
+ * a loss behind a broken link, or at a node that the rumor cannot reach within the `retention` of `Broadcast.Options`.
  *
  * @category constructors
  * @since 0.1.0

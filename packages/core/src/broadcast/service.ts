@@ -9,6 +9,7 @@ import { Lifecycle } from "../lifecycle/Lifecycle.ts"
 import { Kernel, type KernelAttached, type KernelProtocol } from "../node/kernel.ts"
 import type { AnyMessage } from "../node/Protocol.ts"
 import { Cipher } from "../transport/Cipher.ts"
+import * as AntiEntropy from "./AntiEntropy.ts"
 import { Broadcast, type Settings, type Subscription } from "./Broadcast.ts"
 import * as DirectMail from "./DirectMail.ts"
 import * as DirectMailWithRepair from "./DirectMailWithRepair.ts"
@@ -29,7 +30,13 @@ import { type Rumor, Strategy } from "./Strategy.ts"
  * is the default strategy.
  */
 const builtInStrategies = Effect.orDie(
-  Effect.all([DirectMailWithRepair.make(), DirectMail.make(), RumorMongering.make(), PushThenPull.make()])
+  Effect.all([
+    DirectMailWithRepair.make(),
+    DirectMail.make(),
+    RumorMongering.make(),
+    PushThenPull.make(),
+    Effect.succeed(AntiEntropy.only)
+  ])
 )
 
 const counters = [

@@ -20,6 +20,7 @@ import { keyOf } from "../../internal/idMap.ts"
 import type { ItemIndex } from "../../reconciliation/itemIndex.ts"
 import { packRanges, type Path, type Range, rangeSize, unpackRanges } from "../../reconciliation/messages.ts"
 import { compare, describe, root } from "../../reconciliation/ranges.ts"
+import { isFireAndForget } from "../fireAndForget.ts"
 import type { Selector } from "../PeerSelection.ts"
 import type { Environment } from "./environment.ts"
 import type * as Wire from "./messages.ts"
@@ -27,6 +28,7 @@ import type { PendingRequests } from "./pull/pendingRequests.ts"
 import { Quota } from "./pull/quota.ts"
 import { Rounds } from "./rounds.ts"
 import { idOf } from "./rumorStore.ts"
+import { antiEntropyOnly } from "./strategies/kinds.ts"
 import type { Counts } from "./strategies/spreadCounts.ts"
 
 type RumorDigest = typeof Wire.RumorDigest.Type
@@ -77,8 +79,6 @@ const maxAgeDifference = 500
  */
 export class AntiEntropy {
   readonly #environment: Environment
-  /** Whether the node starts comparisons even while it has no rumors. */
-  readonly #isConstant: boolean
   readonly #requests: PendingRequests
   readonly #counts: Counts
   readonly #selector: Selector
@@ -91,7 +91,6 @@ export class AntiEntropy {
   constructor(environment: Environment, requests: PendingRequests, startedAt: number) {
     const { context, counts, options } = environment
     this.#environment = environment
-    this.#isConstant = options.pacing?.isAntiEntropyConstant ?? options.antiEntropy.mode === "pull"
     this.#requests = requests
     this.#startedAt = startedAt
     this.#counts = counts.of("anti-entropy")
@@ -107,6 +106,18 @@ export class AntiEntropy {
   // ---------------------------------------------------------------------------
   // rounds
   // ---------------------------------------------------------------------------
+
+  /**
+   * Whether the node starts comparisons even while it has no rumors. In the mode `pushPull`, it does so only with
+   * `AntiEntropy.only`. Any other strategy brings the first rumor by itself, so an idle node can save these datagrams.
+   */
+  get #isConstant(): boolean {
+    const { antiEntropy: { mode }, pacing, strategy, topics } = this.#environment.options
+    if (pacing?.isAntiEntropyConstant !== undefined) return pacing.isAntiEntropyConstant
+    if (mode !== "pushPull") return mode === "pull"
+    if (strategy.kind === antiEntropyOnly) return true
+    return [...topics ?? []].some(([topic, { kind }]) => kind === antiEntropyOnly && !isFireAndForget(topic))
+  }
 
   get #hasWork(): boolean {
     return !this.#environment.store.isEmpty || this.#isConstant

@@ -66,7 +66,9 @@ export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
    * The `clock` of the summary that this one answers, if the two clocks differ. It shows the receiver how old the answer
    * is at most.
    */
-  echo: Schema.optionalKey(Incarnation).pipe(fieldId(5))
+  echo: Schema.optionalKey(Incarnation).pipe(fieldId(5)),
+  /** Whether the sender only wants to send entries (`push`), or only to fetch them (`pull`). Absent for both. */
+  mode: Schema.optionalKey(Schema.Literals(["push", "pull"])).pipe(fieldId(6))
 })
 
 /** Opens a session, in which two nodes compare a collection. */

@@ -6,3 +6,4 @@ export const directMail = 1
 export const rumorMongering = 2
 export const directMailWithRepair = 3
 export const pushThenPull = 6
+export const antiEntropyOnly = 7

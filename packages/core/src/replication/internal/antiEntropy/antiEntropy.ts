@@ -16,12 +16,16 @@
  *
  * Usually the receiver of a summary opens the session. If only the receiver has entries, the sender opens the session
  * instead. The sender then gets all entries without a comparison.
+ *
+ * The sender of a summary starts the comparison, so the summary carries the sender's `mode`. The receiver opens its
+ * session in the opposite direction. For example, if the sender wants to push, the receiver's session pulls.
  */
 import type { Address } from "../../../Address.ts"
 import { Reader, Writer } from "../../../internal/bytes.ts"
 import { codecOf } from "../../../internal/codec.ts"
 import { mix } from "../../../internal/hash.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
+import type { Mode } from "../../../reconciliation/reconcilable.ts"
 import { atMillis } from "../clock/timestamp.ts"
 import type { CollectionState } from "../collection/collectionState.ts"
 import type { ReplicaContext } from "../context.ts"
@@ -34,6 +38,16 @@ const maxSessions = 8
 
 /** Number of peers to which a node sends a summary after a clock correction. */
 const defaultSummaryCount = 4
+
+/**
+ * If the peer selection prescribes an order, a node also sends a summary to a random member once in this many intervals.
+ * Otherwise a ring would end at a missing link, or at a node that has not opened the collection. These summaries are
+ * rare, so that updates usually still travel in the order of the ring.
+ */
+const intervalsPerRandomPeer = 30
+
+/** For each mode of a summary, the same direction as seen from the receiver of that summary. */
+const oppositeMode = { push: "pull", pull: "push", pushPull: "pushPull" } as const
 
 /** Maximum size of each map below whose keys are pairs of a collection and a peer. */
 const maxPairs = 1024
@@ -78,6 +92,7 @@ export class AntiEntropy {
   /** The end time of the last session that this node has opened, by collection and peer. */
   readonly #endedAt = new RecentMap<string, number>(maxPairs)
   #rotation = 0
+  #intervals = 0
   /** A hash of the writes that this node had when it made its last summary. */
   #summarized = 0
 
@@ -90,10 +105,15 @@ export class AntiEntropy {
   // summaries
   // ---------------------------------------------------------------------------
 
-  /** Sends a summary to the next peer. */
+  /** Sends the summary of an interval to the next peer, and sometimes also to a random member. */
   next(): void {
-    const peer = this.#collections.size === 0 ? undefined : this.#context.selector.next(1)[0]
-    if (peer !== undefined) this.sendSummary(peer.address)
+    const { node: { members }, random, selector } = this.#context
+    if (this.#collections.size === 0 || members.size === 0) return
+    for (const { address } of selector.next(1)) this.sendSummary(address)
+    this.#intervals++
+    if (selector.acceptsAnyPeer === true || this.#intervals % intervalsPerRandomPeer !== 0) return
+    const index = Math.floor(random.nextDoubleUnsafe() * members.size)
+    this.sendSummary(members.at(index).address)
   }
 
   sendSummary(to: Address): void {
@@ -137,7 +157,9 @@ export class AntiEntropy {
     const summaries = Array.from({ length: count }, (_, i) => summaryOf(all[(this.#rotation + i) % all.length]!))
     this.#summarized = this.#hashWrites()
     this.#rotation = (this.#rotation + count) % all.length
-    return this.#summary(summaries)
+    const { mode } = this.#context.settings.antiEntropy
+    const summary = this.#summary(summaries)
+    return mode === "pushPull" ? summary : { ...summary, mode }
   }
 
   #summary(summaries: ReadonlyArray<Uint8Array>): Summary {
@@ -153,7 +175,7 @@ export class AntiEntropy {
   }
 
   /** Compares the summary from a peer with this node's collections, and opens sessions for those that differ. */
-  receive({ clock, collections, echo, tentative = false }: Summary, peer: Member): void {
+  receive({ clock, collections, echo, mode, tentative = false }: Summary, peer: Member): void {
     const { clock: { members: clocks }, now } = this.#context
     const isClockDifferent = Math.abs(clock - now - clocks.own) > clocks.tolerance
     const isPromptAnswer = echo !== undefined && Math.abs(clocks.own + now - echo) <= clocks.tolerance
@@ -182,7 +204,7 @@ export class AntiEntropy {
       }
       const isPeerEmpty = theirs.subarray(4, 8).every((byte) => byte === 0)
       if (isPeerEmpty && collection.entries.index.size > 0) offered.push(own)
-      else this.open(collection, peer)
+      else this.#open(collection, peer, oppositeMode[mode ?? "pushPull"])
     }
     // Also answer if the peer's clock differs from this node's, or if no other clock has confirmed it yet
     // (`tentative`). The answer contains this node's time, with which the peer can check its clock.
@@ -219,11 +241,11 @@ export class AntiEntropy {
   // ---------------------------------------------------------------------------
 
   /** Opens a session, unless a session for the collection is open, or too many sessions are open. */
-  open(collection: CollectionState, peer: Member): void {
+  #open(collection: CollectionState, peer: Member, mode: Mode): void {
     if (this.#context.isReserved?.(collection.name) === true) return
     if (this.#sessions.size >= maxSessions || this.#isPaused(collection, peer.id)) return
     for (const session of this.#sessions) if (session.collection === collection) return
-    const session = new Session(this.#context, collection, peer)
+    const session = new Session(this.#context, collection, peer, mode, { isModeFixed: false })
     this.#sessions.add(session)
     session.run((response) => {
       if (response !== undefined) this.#context.members.hear(peer.id)
@@ -243,7 +265,7 @@ export class AntiEntropy {
   openInReturn(collection: CollectionState, peer: Member): void {
     const { now, settings: { antiEntropy } } = this.#context
     const endedAt = this.#endedAt.get(pairOf(collection, peer.id)) ?? -Infinity
-    if (now - endedAt >= antiEntropy.interval) this.open(collection, peer)
+    if (now - endedAt >= antiEntropy.interval) this.#open(collection, peer, antiEntropy.mode)
   }
 
   /**

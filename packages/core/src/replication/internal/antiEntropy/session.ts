@@ -133,20 +133,22 @@ export class Session {
   #hasPostponed = false
 
   /**
-   * @param mode the direction in which entries travel. A given mode changes during the session in only one case: `push`
-   *   becomes `pushPull` if the peer may still have entries that this node has deleted. Default: the mode of
-   *   anti-entropy
+   * @param mode the direction in which entries travel, as seen from this node. It becomes `pushPull` if the session
+   *   must repair a delete, or fill an empty copy: see `compare`
+   * @param options.isModeFixed whether the mode changes in only one of these cases: `push` becomes `pushPull` if the
+   *   peer may still have entries that this node has deleted
    */
   constructor(
     context: ReplicaContext,
     collection: CollectionState,
     member: Member,
-    mode?: Mode
+    mode: Mode,
+    options: { readonly isModeFixed: boolean }
   ) {
     this.#context = context
     this.collection = collection
     this.member = member
-    this.#isModeFixed = mode !== undefined
+    this.#isModeFixed = options.isModeFixed
     this.peer = member.id
     this.isFirst = collection.entries.index.size === 0
     this.#versions = collection.writes.committed.clone()
@@ -163,7 +165,7 @@ export class Session {
       {
         ...defaults,
         strategy: antiEntropy.comparison,
-        mode: mode ?? antiEntropy.mode,
+        mode,
         maxBytes: maxBytesOf(context),
         limit: chunkSize
       }

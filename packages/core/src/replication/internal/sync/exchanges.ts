@@ -82,7 +82,8 @@ export class Exchanges {
     if (collection === undefined || member === undefined || member.deadSince !== undefined) {
       return exchange.complete(false)
     }
-    const session = new Session(this.#context, collection, member, exchange.purpose === "Give" ? "push" : "pushPull")
+    const mode = exchange.purpose === "Give" ? "push" : "pushPull"
+    const session = new Session(this.#context, collection, member, mode, { isModeFixed: true })
     this.#running.set(exchange, this.#context.now)
     session.run((response) => {
       this.#running.set(exchange, this.#context.now)
