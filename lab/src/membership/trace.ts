@@ -1,12 +1,10 @@
 /** `pnpm lab trace`: prints the messages of a membership protocol while a node joins and crashes. */
-import type { Address } from "@effect-gossip/core/Address"
 import { PhiDetector } from "@effect-gossip/core/membership/Heartbeat"
-import { Transport } from "@effect-gossip/core/transport/Transport"
-import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { Console, Effect, Layer, Option } from "effect"
+import type * as Simulation from "@effect-gossip/testkit/Simulation"
+import { Console, Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import * as Interceptor from "../../../packages/testkit/src/internal/interceptor.ts"
 import { seed } from "../flags/flags.ts"
+import { type Part, record } from "../recorder.ts"
 import type * as Wire from "../wire.ts"
 import * as Protocols from "./protocols.ts"
 
@@ -50,103 +48,62 @@ const routine = [
   labels.HeartbeatResponse
 ]
 
-interface Step {
-  readonly millis: number
-  readonly text: string
-}
+/** Lets `c` join `a` and `b`, and then crash. Returns one part for the join, and one for the crash. */
+export const joinAndCrash = (
+  protocol: Protocols.Name,
+  options: Pick<Simulation.Options, "link" | "seed">
+): ReadonlyArray<Part> =>
+  record(
+    { ...options, nodes: ["a", "b", "c"], start: false },
+    () => Protocols.get(protocol).layer({}),
+    (sim, recorder) =>
+      Effect.gen(function*() {
+        yield* sim.start("a")
+        yield* sim.start("b")
+        yield* sim.advance("30 seconds")
 
-/** A node publishes a change after the messages that follow from it. The trace shows the cause first. */
-const format = (steps: ReadonlyArray<Step>): ReadonlyArray<string> => {
-  const rank = ({ text }: Step) => text.includes("→") ? 1 : 0
-  return [
-    "  seconds  nodes  message or event",
-    ...steps.toSorted((a, b) => a.millis - b.millis || rank(a) - rank(b))
-      .map(({ millis, text }) => `${(millis / 1000).toFixed(3).padStart(9)}  ${text}`)
-  ]
-}
+        const knowsC = new Set<string>()
+        recorder.onSend = (from, to, message) => {
+          const text = describe(message, (id) => id === "c" && !knowsC.has(to))
+          const isShown = from === "c" || to === "c" || !routine.includes(text)
+          if (text !== undefined && isShown) recorder.showOnce(`${from} → ${to}  ${text}`)
+        }
+        yield* sim.observe((event) => {
+          if (event._tag !== "MemberChanged" || event.node === event.member) return
+          if ([event.node, event.member].includes("c")) {
+            knowsC.add(event.node)
+            recorder.showOnce(`at ${event.node}   ${event.member} ${event.change.toLowerCase()}`)
+          }
+        })
 
-/** Lets `c` join `a` and `b`, and then crash. Returns the lines of the trace. */
-const trace = (protocol: Protocols.Name, seed: string): ReadonlyArray<string> => {
-  let onSend = (_from: string, _to: Address, _message: Wire.Message) => {}
-  let onConnect = (_from: string, _to: Address) => {}
-  const observed = (name: string) =>
-    Layer.effect(
-      Transport,
-      Transport.useSync((inner) =>
-        Interceptor.transport(
-          { ...inner, connect: (to) => Effect.andThen(Effect.sync(() => onConnect(name, to)), inner.connect(to)) },
-          Interceptor.messages((message, { to }) => {
-            onSend(name, to, message)
-            return message
-          })
-        )
-      )
-    )
+        recorder.begin("c joins, with a as its seed")
+        // this explains why the seed lists `c` before the first message
+        recorder.onConnect = (from, to) => {
+          if (from === "c" && to === "a") recorder.showOnce("c → a  connects, with its name and address")
+        }
+        yield* sim.start("c")
+        yield* sim.advance("30 seconds")
 
-  return Simulation.runUnsafe({
-    nodes: ["a", "b", "c"],
-    seed,
-    start: false,
-    protocol: ({ name }) => Layer.merge(Protocols.get(protocol).layer({}), observed(name))
-  }, (sim) =>
-    Effect.gen(function*() {
-      yield* sim.start("a")
-      yield* sim.start("b")
-      yield* sim.advance("30 seconds")
-
-      const parts: Array<{ readonly title: string; readonly steps: Array<Step> }> = []
-      const shown = new Set<string>()
-      const knowsC = new Set<string | undefined>()
-      let start = 0
-      const begin = (title: string) => {
-        parts.push({ title, steps: [] })
-        shown.clear()
-        start = sim.now()
-      }
-      const show = (text: string) => {
-        if (!shown.has(text)) parts.at(-1)!.steps.push({ millis: sim.now() - start, text })
-        shown.add(text)
-      }
-
-      // a response goes to the port of a connection, so only the host identifies the receiver
-      const hostOf = (address: Address) => address.slice(0, address.lastIndexOf(":"))
-      const nodeAt = (to: Address) => sim.nodes.find(({ address }) => hostOf(address) === hostOf(to))
-      onSend = (from, to, message) => {
-        const receiver = nodeAt(to)
-        const text = describe(message, (id) => id === "c" && !knowsC.has(receiver?.name))
-        const isShown = from === "c" || receiver?.name === "c" || !routine.includes(text)
-        if (text !== undefined && isShown) show(`${from} → ${receiver?.name}  ${text}`)
-      }
-      yield* sim.observe((event) => {
-        if (event._tag !== "MemberChanged" || event.node === event.member) return
-        if ([event.node, event.member].includes("c")) {
-          knowsC.add(event.node)
-          show(`at ${event.node}   ${event.member} ${event.change.toLowerCase()}`)
+        recorder.begin("c crashes")
+        // the simulator cuts the network of `c` before it stops the node, so a last attempt reaches no node
+        recorder.onConnect = () => {}
+        yield* sim.crash("c")
+        while (!(yield* sim.isAgreed)) {
+          if (protocol === "heartbeat") {
+            const phi = yield* sim.peek("a", PhiDetector.use((detector) => detector.phi("c")))
+            if (Option.isSome(phi)) recorder.showOnce(`at a   φ of c is ${phi.value.toFixed(1)}`)
+          }
+          yield* sim.advance("3 seconds")
         }
       })
+  )
 
-      begin("c joins, with a as its seed")
-      // this explains why the seed lists `c` before the first message
-      onConnect = (from, to) => {
-        if (from === "c" && nodeAt(to)?.name === "a") show("c → a  connects, with its name and address")
-      }
-      yield* sim.start("c")
-      yield* sim.advance("30 seconds")
-
-      begin("c crashes")
-      // the simulator cuts the network of `c` before it stops the node, so a last attempt reaches no node
-      onConnect = () => {}
-      yield* sim.crash("c")
-      while (!(yield* sim.isAgreed)) {
-        if (protocol === "heartbeat") {
-          const phi = yield* sim.peek("a", PhiDetector.use((detector) => detector.phi("c")))
-          if (Option.isSome(phi)) show(`at a   φ of c is ${phi.value.toFixed(1)}`)
-        }
-        yield* sim.advance("3 seconds")
-      }
-      return parts.flatMap(({ steps, title }) => ["", title, ...format(steps)])
-    }))
-}
+const format = ({ steps, title }: Part): ReadonlyArray<string> => [
+  "",
+  title,
+  "  seconds  nodes  message or event",
+  ...steps.map(({ millis, text }) => `${(millis / 1000).toFixed(3).padStart(9)}  ${text}`)
+]
 
 export const command = Command.make(
   "trace",
@@ -163,7 +120,7 @@ export const command = Command.make(
       `Read downwards: "a → b" is a message from a to b, and "at a" is a change in the view of a.`,
       "Left out: repeated messages, checks of an address, and the routine between a and b."
     ]
-    return Console.log([...heading, ...trace(protocol, seed)].join("\n"))
+    return Console.log([...heading, ...joinAndCrash(protocol, { seed }).flatMap(format)].join("\n"))
   }
 ).pipe(
   Command.withDescription("The messages of a membership protocol, while a node joins and crashes"),
