@@ -26,6 +26,14 @@ it.live("all strategies reach all nodes: rumors share the work, and announcement
     assert.isBelow(repair!.last, 1000)
   }))
 
+it.live("each mode of anti-entropy reaches all nodes, and push-pull is the fastest", () =>
+  Effect.gen(function*() {
+    const curves = (yield* run("modes")).slice(1, 4)
+    for (const curve of curves) assert.match(curve, /●{32} +32$/)
+    const [push, pull, pushPull] = curves.map((curve) => curve.match(/round/g)!.length)
+    assert.isBelow(pushPull!, Math.min(push!, pull!))
+  }))
+
 it.live("PFAIL becomes FAIL only with a majority", () =>
   Effect.gen(function*() {
     const [, majority, minority] = yield* run("failure")

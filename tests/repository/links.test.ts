@@ -110,6 +110,20 @@ describe("docs/concepts.md", () => {
     assert.deepStrictEqual(concepts.filter((concept) => !isComplete(concept)), [])
   })
 
+  it("has a sample that selects each way to spread an update or to detect a failure", () => {
+    const sections = text.split("\n## ").filter((section) =>
+      /^(Spreading an update|Detecting a failure)\n/.test(section)
+    )
+    assert.lengthOf(sections, 2)
+    const mechanisms = sections.flatMap((section) => section.split("\n### ").slice(1))
+    assert.deepStrictEqual(mechanisms.filter((mechanism) => !mechanism.includes("```ts import.meta.vitest")), [])
+  })
+
+  it("links to each trace", () => {
+    const traces = fs.readdirSync(path.join(root, "docs/traces"))
+    assert.deepStrictEqual(traces.filter((trace) => !text.includes(`](traces/${trace})`)), [])
+  })
+
   it("explains each command of its tables", () => {
     const commands = Array.from(text.matchAll(/\| `(pnpm [^`]+)`/g), ([, command]) => command)
     assert.isNotEmpty(commands)

@@ -22,6 +22,8 @@
  *   has a different name, call `Membership.forget` for the dead voter.
  * - A node learns the voters from the first node that answers. If all nodes of a minority restart during a partition,
  *   they know only each other, and would consider themselves the majority. Set `minVoters` to prevent this.
+ * - If not all nodes can reach each other, subscribers of topics can get needless gaps, because a node suspects a member
+ *   for as long as its own link to that member is down.
  *
  * @since 0.1.0
  */

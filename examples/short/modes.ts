@@ -1,0 +1,35 @@
+/** One rumor spreads among simulated nodes by anti-entropy alone, in each mode. Change the seed, and run it again. */
+import { AntiEntropy, Broadcast } from "@effect-gossip/core"
+import { Simulation } from "@effect-gossip/testkit"
+import { Effect } from "effect"
+
+const nodes = 32
+const seed = 1
+
+console.log(`One rumor, ${nodes} nodes. In each round of 1 s, each node compares its rumors with one random peer`)
+console.log("● has the rumor   · lacks it")
+
+for (const mode of ["push", "pull", "pushPull"] as const) {
+  console.log(`\n${mode}`)
+  // With `settling: 0`, the first round already includes the new rumor.
+  const gossip = { broadcast: { antiEntropy: { mode, interval: "1 second", settling: 0 } } } as const
+
+  Simulation.runUnsafe({ nodes, seed, gossip, protocol: AntiEntropy.layerOnly }, (sim) =>
+    Effect.gen(function*() {
+      // Use `Broadcast`, because a `Topic` also asks its publisher for missing messages, which hides the differences.
+      let reached = 0
+      const subscribe = Broadcast.Broadcast.use((broadcast) =>
+        broadcast.subscribe("news", { onRumor: () => reached++ })
+      )
+      for (const name of sim.running()) yield* sim.on(name, subscribe)
+      yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: "500 millis" })
+      yield* sim.on("n0", Broadcast.Broadcast.use((broadcast) => broadcast.publish("news", new Uint8Array(1))))
+
+      for (let round = 1; reached < nodes; round++) {
+        yield* sim.advance("1 second")
+        console.log(`  round ${String(round).padStart(2)}  ${"●".repeat(reached).padEnd(nodes, "·")}  ${reached}`)
+      }
+    }))
+}
+
+console.log("\nPush slows down when most peers have the rumor already. Pull is slow while few peers have it.")
