@@ -77,7 +77,7 @@ const directions = (data: keyof typeof spread, modes: { active: Mode; passive: M
       return { sends: names.passive!.includes("active"), fetches: names.active!.includes("passive") }
     }))
 
-const modes = [
+const expectations = [
   { mode: "push", otherMode: "pull", sends: true, fetches: false },
   { mode: "pull", otherMode: "pushPull", sends: false, fetches: true },
   { mode: "pushPull", otherMode: "push", sends: true, fetches: true }
@@ -85,7 +85,7 @@ const modes = [
 
 describe("the mode is the direction of the data, as seen from the node that starts the comparison", () => {
   for (const data of ["rumors", "a map", "a CRDT"] as const) {
-    for (const { fetches, mode, otherMode, sends } of modes) {
+    for (const { fetches, mode, otherMode, sends } of expectations) {
       it(`${mode} for ${data}, whatever the mode of the peer`, () => {
         for (const passive of [mode, otherMode]) {
           assert.deepStrictEqual(directions(data, { active: mode, passive }, ["active", "passive"]), { sends, fetches })
