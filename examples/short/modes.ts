@@ -17,17 +17,18 @@ for (const mode of ["push", "pull", "pushPull"] as const) {
   Simulation.runUnsafe({ nodes, seed, gossip, protocol: AntiEntropy.layerOnly }, (sim) =>
     Effect.gen(function*() {
       // Use `Broadcast`, because a `Topic` also asks its publisher for missing messages, which hides the differences.
-      let reached = 0
-      const subscribe = Broadcast.Broadcast.use((broadcast) =>
-        broadcast.subscribe("news", { onRumor: () => reached++ })
-      )
-      for (const name of sim.running()) yield* sim.on(name, subscribe)
+      const reached = new Set<string>()
+      for (const name of sim.running()) {
+        const subscription = { onRumor: () => reached.add(name) }
+        yield* sim.on(name, Broadcast.Broadcast.use((broadcast) => broadcast.subscribe("news", subscription)))
+      }
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: "500 millis" })
       yield* sim.on("n0", Broadcast.Broadcast.use((broadcast) => broadcast.publish("news", new Uint8Array(1))))
 
-      for (let round = 1; reached < nodes; round++) {
+      for (let round = 1; reached.size < nodes; round++) {
         yield* sim.advance("1 second")
-        console.log(`  round ${String(round).padStart(2)}  ${"●".repeat(reached).padEnd(nodes, "·")}  ${reached}`)
+        const bar = "●".repeat(reached.size).padEnd(nodes, "·")
+        console.log(`  round ${String(round).padStart(2)}  ${bar}  ${reached.size}`)
       }
     }))
 }
