@@ -148,6 +148,13 @@ describe("with other servers", () => {
       assert.match(out, /^a .* ● alive for 1, · unknown for 1 .*\nb .* ● alive for 1, ✗ dead for 1 /m)
     }))
 
+  it.live("`members` lists a member that has left only with `--all`", () =>
+    Effect.gen(function*() {
+      const url = yield* serveJson(documentOf("a", { a: "Alive", b: "Left" }))
+      assert.notInclude((yield* run("members", "--url", url)).out, "b:7946")
+      assert.include((yield* run("members", "--all", "--url", url)).out, "b:7946")
+    }))
+
   it.live("`members` has a column for the zone only if a member has one", () =>
     Effect.gen(function*() {
       const plain = documentOf("a", { a: "Alive", b: "Alive" })

@@ -7,6 +7,7 @@ import {
   Lease,
   LeaseStore,
   ReplicaStore,
+  Status,
   Transport
 } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
@@ -51,6 +52,16 @@ describe("on one machine", () => {
         assert.deepStrictEqual((yield* Effect.forEach(nodes, acquire, { concurrency: 3 })).flat(), ["job"])
       }))
   }
+
+  it.live.each([["swim", "Swim"], ["heartbeat", "Heartbeat"], ["cluster-bus", "ClusterBus"]] as const)(
+    "a node runs the membership protocol that its option names: %s",
+    ([protocol, expected]) =>
+      Effect.gen(function*() {
+        const { context } = yield* start(Node({ ...loopback, discovery: "seeds", protocol }))
+        const { settings } = yield* Context.get(context, Status.Status).get
+        assert.include(settings, { protocol: expected })
+      })
+  )
 
   it.live("two clusters share neither members nor leases", () =>
     Effect.gen(function*() {

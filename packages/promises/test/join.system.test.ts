@@ -66,6 +66,11 @@ describe("nodes with seeds and without a database", () => {
     expect(await b.limit("ada", limit)).toMatchObject({ allowed: false })
   })
 
+  it("start before a seed has answered with `waitUntilReady: false`, and are not ready then", async () => {
+    const node = await startNode({ seeds: ["127.0.0.1:1"], waitUntilReady: false })
+    expect(node.readiness().ready).toBe(false)
+  })
+
   it("report their metrics in the format of Prometheus", async () => {
     const [a] = await startPair()
     await expect.poll(() => a.metrics(), patience).toMatch(/^gossip_members\{.*"alive".*\} 2$/im)

@@ -125,6 +125,22 @@ describe("Fault", () => {
       assert.sameMembers([...yield* kindsOf({ kinds: ["Pause", "Link"] })], ["Pause", "Link"])
     }))
 
+  const optionalCrashes: ReadonlyArray<readonly [keyof Fault.Bounds, (fault: Fault.Fault) => boolean]> = [
+    ["stayDown", (fault) => fault._tag === "Crash" && fault.for === undefined],
+    ["loseDisks", (fault) => fault._tag === "Crash" && fault.disk === "lost"],
+    ["moves", (fault) => fault._tag === "Crash" && fault.address === "new"]
+  ]
+  for (const [bound, needsBound] of optionalCrashes) {
+    it.effect(`generates the crashes that need \`${bound}\` only if that bound is true`, () =>
+      Effect.gen(function*() {
+        for (const isAllowed of [true, false]) {
+          const arbitrary = Fault.arbitraryUnsafe(nodes, { kinds: ["Crash"], [bound]: isAllowed })
+          const schedules = yield* Arbitrary.sampleEffect(arbitrary, { count: 100, seed: varySeed(1), size: 50 })
+          assert.strictEqual(schedules.flat().some(needsBound), isAllowed)
+        }
+      }))
+  }
+
   it("throws if the bounds exclude every node", () => {
     assert.throws(() => Fault.arbitraryUnsafe(["n0"], { spare: ["n0"] }), /contains all nodes/)
   })

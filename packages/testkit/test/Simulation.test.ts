@@ -16,6 +16,20 @@ const reasonOf = (error: { readonly _tag: string; readonly reason?: { readonly _
 const agree = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
 describe("Simulation", () => {
+  it("with `trace`, the trace includes the membership changes even if nothing observes them", () => {
+    const hashOf = (options: { readonly trace: boolean; readonly isObserved: boolean }) =>
+      Simulation.runUnsafe({ nodes: 2, start: false, trace: options.trace }, (sim) =>
+        Effect.gen(function*() {
+          if (options.isObserved) yield* sim.observe(() => {})
+          for (const { name } of sim.nodes) yield* sim.start(name)
+          yield* agree(sim)
+          return sim.traceHash()
+        }))
+    const withChanges = hashOf({ trace: false, isObserved: true })
+    assert.strictEqual(hashOf({ trace: true, isObserved: false }), withChanges)
+    assert.notStrictEqual(hashOf({ trace: false, isObserved: false }), withChanges)
+  })
+
   it("starts all nodes, and they join through the first node", () => {
     const names = Simulation.runUnsafe({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {

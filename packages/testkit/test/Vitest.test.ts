@@ -21,6 +21,12 @@ describe("it.simulation", () => {
       }))
   }
 
+  it.simulation(
+    "lets a program wait for the host on TestClock",
+    { nodes: 1, clock: "TestClock" },
+    () => Effect.promise(() => new Promise<void>((resolve) => setTimeout(resolve, 1)))
+  )
+
   it.simulation("injects faults and checks invariants", {
     nodes: ["a", "b", "c"],
     faults: [Fault.crash("c", { at: "5 seconds", for: "20 seconds" })],

@@ -1,6 +1,7 @@
-import { Address, Gossip, MemoryTransport, PushThenPull } from "@effect-gossip/core"
+import { Address, DirectMailWithRepair, Gossip, MemoryTransport, PushThenPull } from "@effect-gossip/core"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
+import * as Arr from "effect/Array"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -98,6 +99,7 @@ describe("Broadcast", () => {
     for (
       const [protocol, name] of [
         [undefined, "direct-mail-with-repair"],
+        [DirectMailWithRepair.layer(), "direct-mail-with-repair"],
         [DirectMail.layer(), "direct-mail"],
         [PushThenPull.layer(), "push-then-pull"]
       ] as const
@@ -162,6 +164,33 @@ describe("Broadcast", () => {
           ])
         })
     )
+  })
+
+  it.each(
+    [
+      ["uniform", PeerSelection.layerUniform, { peers: 4, isInPasses: false, prefersOwnZone: false }],
+      ["spatial", PeerSelection.layerSpatial, { peers: 4, isInPasses: false, prefersOwnZone: true }],
+      ["round-robin", PeerSelection.layerShuffledRoundRobin, { peers: 4, isInPasses: true, prefersOwnZone: false }],
+      ["ring", PeerSelection.layerRing, { peers: 1, isInPasses: false, prefersOwnZone: false }]
+    ] as const
+  )("a strategy gets its peers by the rule of the %s selection", (_, selection, expected) => {
+    const chosen: Array<string> = []
+    const choosing = strategy((host) => ({
+      onRumor: () => {
+        while (chosen.length < 1000) chosen.push(host.selector.next(1)[0]!.id)
+      }
+    }))
+    const protocol = Layer.merge(Layer.succeed(Strategy, choosing), selection)
+    const gossip = ({ name }: Simulation.SimulatedNode) => ({ zone: name === "n0" || name === "n4" ? "a" : "b" })
+    Simulation.runUnsafe(
+      { nodes: 5, protocol, gossip, layer: topics },
+      (sim) => Effect.all([agree(sim), publish(sim, "n0", 1), sim.advance("100 millis")])
+    )
+    const peers = new Set(chosen).size
+    const isInPasses = Arr.chunksOf(chosen, 4).every((pass) => new Set(pass).size === 4)
+    // n4 is the only other node in the zone of n0. It gets 1/4 of the uniform choices, and 1/2 of the spatial ones.
+    const prefersOwnZone = chosen.filter((id) => id === "n4").length > 375
+    assert.deepStrictEqual({ peers, isInPasses, prefersOwnZone }, expected)
   })
 
   it("keeps each rumor until the retention time has passed", () => {

@@ -1,4 +1,4 @@
-import { Lifecycle, Membership, Readiness } from "@effect-gossip/core"
+import { Discovery, Lifecycle, Membership, Readiness } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
@@ -79,6 +79,49 @@ describe("Lifecycle", () => {
         assert.deepStrictEqual(given, ["n1", "n1"])
       }))
   })
+
+  it.each([true, false])(
+    "gives the data to one member of each zone only with `isForEachZone` (%s)",
+    (isForEachZone) => {
+      const given = new Set<string>()
+      const handoff: Lifecycle.Handoff = {
+        name: "the counts",
+        isForEachZone,
+        isEmpty: () => false,
+        statusOf: () => Effect.succeed("Staying"),
+        transfer: ({ id }) => Effect.as(Effect.sync(() => given.add(id)), true)
+      }
+      const layer = Layer.effectDiscard(Lifecycle.Lifecycle.use((lifecycle) => lifecycle.addHandoff(handoff)))
+      run(
+        { nodes: 3, layer, gossip: ({ name }) => ({ zone: `zone-${name}` }) },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.advance("3 seconds")
+          yield* sim.on("n0", Membership.Membership.use(({ leave }) => leave))
+          assert.strictEqual(given.size, isForEachZone ? 2 : 1)
+        })
+      )
+    }
+  )
+
+  it.each([true, false])(
+    "starting nodes wait for a discovered node that refuses connections only with `listsOnlyRunningNodes` (%s)",
+    (listsOnlyRunningNodes) => {
+      const listed: Array<string> = []
+      const register = () => Effect.succeed({ lookup: Effect.sync(() => [...listed]) })
+      const protocol = Layer.succeed(Discovery.Discovery, { register, listsOnlyRunningNodes })
+      run(
+        { nodes: 3, start: false, protocol, gossip: { seeds: [] } },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.start("n0")
+          yield* sim.kill("n0")
+          listed.push(...sim.nodes.map(({ address }) => String(address)))
+          for (const name of ["n1", "n2"]) yield* sim.start(name)
+          yield* sim.advance("10 seconds")
+          assert.strictEqual(yield* sim.on("n1", isReady), !listsOnlyRunningNodes)
+        })
+      )
+    }
+  )
 
   it("waits for a seed that times out, and then does not say that a node with members is alone", () =>
     run(

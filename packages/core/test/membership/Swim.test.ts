@@ -1,9 +1,11 @@
+import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { Metrics } from "../../src/Gossip.ts"
 import * as Swim from "../../src/membership/Swim.ts"
 
 const failure = (options: Swim.Options) => Effect.flip(Layer.build(Swim.layer(options)))
@@ -153,4 +155,61 @@ describe("Swim", () => {
       assert.strictEqual(error.reason._tag, "InvalidOption")
       yield* Layer.build(Swim.layerConfig({ gossipNodes: Config.succeed(5) }))
     }))
+})
+
+describe("nodes with Swim", () => {
+  const run = <E>(
+    nodes: number,
+    options: Swim.Options,
+    program: (sim: Simulation.Simulation) => Effect.Effect<void, E>
+  ) =>
+    Simulation.runUnsafe(
+      { nodes, protocol: Swim.layer(options) },
+      (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "5 seconds" }), program(sim))
+    )
+
+  const sent = (sim: Simulation.Simulation, kind: string) =>
+    sim.count("n0", Metrics.messages, { kind, direction: "out" })
+
+  it.each([true, false])("a member without UDP stays unsuspected only with `streamProbe` (%s)", (streamProbe) =>
+    run(
+      2,
+      { streamProbe },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.inject(Fault.blockUdp(["n1"]))
+        yield* sim.advance("5 seconds")
+        const isSuspected = (yield* sim.events("n0")).some(({ _tag }) => _tag === "Suspected")
+        assert.strictEqual(isSuspected, !streamProbe)
+      })
+    ))
+
+  it.each([true, false])("a member reports that its indirect probe has failed only with `nacks` (%s)", (nacks) =>
+    run(
+      3,
+      { nacks },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.crash("n2")
+        yield* sim.advance("6 seconds")
+        assert.strictEqual(sent(sim, "Nack") > 0, nacks)
+      })
+    ))
+
+  it.each([true, false])(
+    "each probe of a suspect repeats the suspicion only with `buddySystem` (%s)",
+    (buddySystem) =>
+      run(
+        2,
+        { buddySystem, suspicionMultiplier: 60, localHealthMax: 1, streamProbe: false },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.crash("n1")
+          // after this time, the node has stopped spreading the suspicion by gossip
+          yield* sim.advance("10 seconds")
+          const before = { pings: sent(sim, "Ping"), suspicions: sent(sim, "Suspect") }
+          yield* sim.advance("10 seconds")
+          const pings = sent(sim, "Ping") - before.pings
+          assert.isAbove(pings, 0)
+          assert.strictEqual(sent(sim, "Suspect") - before.suspicions, buddySystem ? pings : 0)
+        })
+      )
+  )
 })

@@ -30,6 +30,18 @@ it("a node repairs a missed delete while the owner writes all the time", () =>
   ))
 
 describe("the first sync of presence", () => {
+  it.each([true, false])("delays reads only with `waitForSync` (%s)", (waitForSync) => {
+    class Guests extends Presence.Service<Guests>()("test/Guests", { ...schemas, waitForSync }) {}
+    run(
+      { nodes: 1, layer: Guests.layer, gossip: { seeds: ["10.9.9.9:1"] } },
+      Effect.fnUntraced(function*(sim) {
+        const read = yield* sim.on("n0", Effect.forkScoped(Guests.use(({ entries }) => entries)))
+        yield* sim.advance("1 second")
+        assert.strictEqual(read.pollUnsafe()?._tag, waitForSync ? undefined : "Success")
+      })
+    )
+  })
+
   /** Runs a test in the middle of a transfer of 400 kB. */
   const midway = <E>(bandwidth: number, test: Parameters<typeof run<Players, unknown, E>>[1]) =>
     run(

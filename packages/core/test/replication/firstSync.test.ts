@@ -228,6 +228,21 @@ describe("the first sync", () => {
       })
     )
   })
+
+  it.each([true, false])("delays the reads and updates of a CRDT only with `waitForSync` (%s)", (waitForSync) => {
+    class Visits extends ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: Crdt.PNCounter, waitForSync }) {}
+    run(
+      { nodes: 1, layer: Visits.layer, gossip: { seeds: ["10.9.9.9:1"] } },
+      Effect.fnUntraced(function*(sim) {
+        const read = yield* sim.on("n0", Effect.forkScoped(Visits.use(({ value }) => value)))
+        const increment = Visits.use((visits) => visits.update(Crdt.PNCounter.increment))
+        const update = yield* sim.on("n0", Effect.forkScoped(increment))
+        yield* sim.advance("1 second")
+        assert.strictEqual(read.pollUnsafe()?._tag, waitForSync ? undefined : "Success")
+        assert.strictEqual(update.pollUnsafe()?._tag, waitForSync ? undefined : "Success")
+      })
+    )
+  })
 })
 
 for (const [name, protocol] of Object.entries(protocols)) {

@@ -2,7 +2,7 @@
  * Tests the replica stores on real files: the conformance suite, a process that is killed repeatedly, and damaged
  * files.
  */
-import { ReplicaStore } from "@effect-gossip/core"
+import { Address, Gossip, MemoryTransport, ReplicaStore, Swim } from "@effect-gossip/core"
 import * as ReplicaStoreSuite from "@effect-gossip/testkit/ReplicaStoreSuite"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, describe, it } from "@effect/vitest"
@@ -15,6 +15,7 @@ import * as path from "node:path"
 import { rolldown } from "rolldown"
 import { afterAll, beforeAll } from "vitest"
 import { type Child, start } from "../../../../../scripts/processes.ts"
+import { Carts, fill } from "../../membership/cluster/deploys.ts"
 import * as Sqlite from "./fixtures/sqlite.ts"
 
 /**
@@ -494,6 +495,31 @@ const observed = (told: Array<string>, fault: { isFull: boolean }) =>
       }
     })
   )
+
+it.live.each([true, false])(
+  "a node flushes a write to the disk only with `isFlushed` (%s)",
+  (isFlushed) =>
+    Effect.gen(function*() {
+      const told: Array<string> = []
+      const store = ReplicaStore.layerFileSystem({ directory: yield* temporary, isFlushed }).pipe(
+        Layer.provide(observed(told, { isFull: false })),
+        Layer.provide(NodeServices.layer)
+      )
+      const node = Gossip.layer({ name: "a" }).pipe(
+        Layer.provide([
+          store,
+          Swim.layer(),
+          MemoryTransport.layer({ address: Address.fromStringUnsafe("10.0.0.1:1") })
+        ]),
+        Layer.provide(MemoryTransport.layerNetwork)
+      )
+      const context = yield* Layer.build(Layer.provide(Carts.layer, node))
+      told.length = 0
+      yield* Effect.provideContext(fill(1), context)
+      assert.include(told, "write .log")
+      assert.strictEqual(told.includes("flush .log"), isFlushed)
+    })
+)
 
 describe("snapshots", () => {
   const run = Effect.fnUntraced(function*(directory: string, told: Array<string>, fault: { isFull: boolean }) {

@@ -1,4 +1,5 @@
 import * as Address from "@effect-gossip/core/Address"
+import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -440,6 +441,21 @@ describe("link faults", () => {
       }))
   })
 
+  it.each([true, false])("a link fault spares the datagrams to its group only with `oneWay` (%s)", (oneWay) => {
+    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        yield* formed(sim)
+        const senders = new Set<Address.Address>()
+        yield* sim.observe((event) => {
+          if (event._tag === "DatagramDropped") senders.add(event.from)
+        })
+        yield* sim.inject(Fault.link(["n0"], { loss: 1 }, { oneWay }))
+        yield* sim.advance("3 seconds")
+        const [a, b] = sim.nodes.map(({ address }) => address)
+        assert.sameMembers([...senders], oneWay ? [a!] : [a!, b!])
+      }))
+  })
+
   it("a link fault can change only one direction of a link", () => {
     Simulation.runUnsafe({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
@@ -447,6 +463,43 @@ describe("link faults", () => {
         const [a, b] = sim.nodes.map(({ address }) => address)
         assert.isFalse(sim.network.isConnected(a!, b!))
         assert.isTrue(sim.network.isConnected(b!, a!))
+      }))
+  })
+})
+
+describe("outages of the store", () => {
+  it.each(
+    [
+      ["stall", "takes effect and is answered after the outage", {
+        isApplied: false,
+        during: undefined,
+        after: "Success"
+      }],
+      ["refuse", "fails without an effect", { isApplied: false, during: "Failure", after: "Failure" }],
+      ["mute", "takes effect, and is never answered", { isApplied: true, during: undefined, after: undefined }],
+      ["slow", "takes effect, and is answered during the outage", {
+        isApplied: true,
+        during: "Success",
+        after: "Success"
+      }],
+      ["late", "takes effect, and is answered after the outage", {
+        isApplied: true,
+        during: undefined,
+        after: "Success"
+      }]
+    ] as const
+  )("in the mode %s, a write %s", (mode, _, expected) => {
+    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        const by = mode === "late" ? "3 seconds" : undefined
+        yield* sim.inject(Fault.storeOutage({ mode, by, group: ["n0"], for: "2 seconds" }))
+        const call = LeaseStore.use((store) => store.compareAndSet("key", undefined, "value"))
+        const write = yield* sim.on("n0", Effect.forkScoped(call))
+        yield* sim.advance("1 second")
+        const isApplied = (yield* sim.on("n1", LeaseStore.use(({ list }) => list))).length > 0
+        const during = write.pollUnsafe()?._tag
+        yield* sim.advance("3 seconds")
+        assert.deepStrictEqual({ isApplied, during, after: write.pollUnsafe()?._tag }, expected)
       }))
   })
 })
