@@ -1,6 +1,7 @@
 import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
+import { setTimeout } from "node:timers/promises"
 import * as Fault from "../src/Fault.ts"
 import * as MembershipInvariants from "../src/internal/invariants/membershipInvariants.ts"
 import * as Invariant from "../src/Invariant.ts"
@@ -24,7 +25,7 @@ describe("it.simulation", () => {
   it.simulation(
     "lets a program wait for the host on TestClock",
     { nodes: 1, clock: "TestClock" },
-    () => Effect.promise(() => new Promise<void>((resolve) => setTimeout(resolve, 1)))
+    () => Effect.promise(() => setTimeout(1))
   )
 
   it.simulation("injects faults and checks invariants", {

@@ -40,6 +40,8 @@ it.each(
       yield* sim.advance("100 millis")
       yield* sim.heal
       yield* sim.until(Effect.map(sim.peek("n1", size), (size) => size > entries), { atMost: "5 seconds" })
+      // the entry can arrive before the comparison has ended
+      yield* sim.advance("1 second")
 
       // the hash of an entry has 8 bytes
       const listsAllEntries = sim.network.totals().streamBytesSent - before >= 8 * entries
