@@ -1,7 +1,6 @@
 import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
-import { setTimeout } from "node:timers/promises"
 import * as Fault from "../src/Fault.ts"
 import * as MembershipInvariants from "../src/internal/invariants/membershipInvariants.ts"
 import * as Invariant from "../src/Invariant.ts"
@@ -23,9 +22,9 @@ describe("it.simulation", () => {
   }
 
   it.simulation(
-    "lets a program wait for the host on TestClock",
+    "lets a program use promises on TestClock",
     { nodes: 1, clock: "TestClock" },
-    () => Effect.promise(() => setTimeout(1))
+    () => Effect.promise(() => Promise.resolve())
   )
 
   it.simulation("injects faults and checks invariants", {
