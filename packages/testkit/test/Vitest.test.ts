@@ -21,6 +21,12 @@ describe("it.simulation", () => {
       }))
   }
 
+  it.simulation(
+    "lets a program use promises on TestClock",
+    { nodes: 1, clock: "TestClock" },
+    () => Effect.promise(() => Promise.resolve())
+  )
+
   it.simulation("injects faults and checks invariants", {
     nodes: ["a", "b", "c"],
     faults: [Fault.crash("c", { at: "5 seconds", for: "20 seconds" })],
