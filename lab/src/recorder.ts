@@ -63,7 +63,7 @@ const hostOf = (address: Address): string => address.slice(0, address.lastIndexO
 export const record = <R = never, E = never>(
   options: Omit<Simulation.Options<R, E>, "parts">,
   layerOf: (name: string) => Simulation.Parts,
-  scenario: (sim: Simulation.Simulation<NoInfer<R>>, recorder: Recorder) => Effect.Effect<void, unknown, Scope.Scope>
+  scenario: (sim: Simulation.Simulation<NoInfer<R>>, recorder: Recorder) => Effect.Effect<void, Error, Scope.Scope>
 ): ReadonlyArray<Part> => {
   let running: Simulation.Simulation<R> | undefined
   const recorder = new Recorder(() => running!.now())

@@ -57,7 +57,7 @@ describe("on one machine", () => {
     "a node runs the membership protocol that its option names: %s",
     ([protocol, expected]) =>
       Effect.gen(function*() {
-        const { context } = yield* start(Node({ ...loopback, discovery: "seeds", protocol }))
+        const { context } = yield* start(Node({ ...loopback, discovery: "seeds", membership: protocol }))
         const { settings } = yield* Context.get(context, Status.Status).get
         assert.include(settings, { protocol: expected })
       })

@@ -52,8 +52,9 @@ process.stdin.on("end", () => process.exit()).resume().unref()
 
 program.pipe(
   Effect.scoped,
-  Effect.provide(Main),
-  Effect.provide(Logger.layer([Logger.make(({ message }) => console.log(`warning ${message}`))])),
+  Effect.provide(
+    Layer.provideMerge(Main, Logger.layer([Logger.make(({ message }) => console.log(`warning ${message}`))]))
+  ),
   Effect.provideService(References.MinimumLogLevel, "Warn"),
   NodeRuntime.runMain
 )

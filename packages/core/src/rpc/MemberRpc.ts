@@ -279,7 +279,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
     idleTimeToLive
   }).pipe(Effect.provide(serialization))
 
-  const countCall = (exit: Exit.Exit<unknown, unknown>) =>
+  const countCall = <A, E>(exit: Exit.Exit<A, E>) =>
     Effect.sync(() => node.count(RpcMetrics.calls, { outcome: outcomeOf(exit) }))
 
   const to = (member: string) => {

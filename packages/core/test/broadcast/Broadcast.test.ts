@@ -183,7 +183,7 @@ describe("Broadcast", () => {
     const protocol = Layer.merge(Layer.succeed(Strategy, choosing), selection)
     const gossip = ({ name }: Simulation.SimulatedNode) => ({ zone: name === "n0" || name === "n4" ? "a" : "b" })
     Simulation.runUnsafe(
-      { nodes: 5, protocol, gossip, layer: topics },
+      { nodes: 5, parts: protocol, gossip, layer: topics },
       (sim) => Effect.all([agree(sim), publish(sim, "n0", 1), sim.advance("100 millis")])
     )
     const peers = new Set(chosen).size

@@ -5,11 +5,11 @@ import { Effect } from "effect"
 
 /** Starts the nodes `n0` and `n1` with these strategies and without anti-entropy, and runs a program after the join. */
 export const runPair = <A, E>(
-  strategies: readonly [Simulation.ProtocolLayer, Simulation.ProtocolLayer],
+  strategies: readonly [Simulation.Parts, Simulation.Parts],
   program: (sim: Simulation.Simulation) => Effect.Effect<A, E>
 ) =>
   Simulation.runUnsafe(
-    { nodes: 2, protocol: (_, index) => strategies[index]!, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
+    { nodes: 2, parts: (_, index) => strategies[index]!, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
     (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "5 seconds" }), program(sim))
   )
 

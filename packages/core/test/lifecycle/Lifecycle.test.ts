@@ -108,9 +108,9 @@ describe("Lifecycle", () => {
     (listsOnlyRunningNodes) => {
       const listed: Array<string> = []
       const register = () => Effect.succeed({ lookup: Effect.sync(() => [...listed]) })
-      const protocol = Layer.succeed(Discovery.Discovery, { register, listsOnlyRunningNodes })
+      const parts = Layer.succeed(Discovery.Discovery, { register, listsOnlyRunningNodes })
       run(
-        { nodes: 3, start: false, protocol, gossip: { seeds: [] } },
+        { nodes: 3, start: false, parts, gossip: { seeds: [] } },
         Effect.fnUntraced(function*(sim) {
           yield* sim.start("n0")
           yield* sim.kill("n0")
@@ -126,7 +126,7 @@ describe("Lifecycle", () => {
   it("waits for a seed that times out, and then does not say that a node with members is alone", () =>
     run(
       { nodes: 3, start: false, gossip: { seeds: ["n0", "n1", "n2"] } },
-      Effect.fnUntraced(function*(sim, lines) {
+      Effect.fnUntraced(function*(sim: Simulation.Simulation, lines: ReadonlyArray<string>) {
         yield* sim.partition(["n2"])
         for (const name of ["n0", "n1", "n2"]) yield* sim.start(name)
         yield* sim.advance("25 seconds")

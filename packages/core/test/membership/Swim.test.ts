@@ -164,7 +164,7 @@ describe("nodes with Swim", () => {
     program: (sim: Simulation.Simulation) => Effect.Effect<void, E>
   ) =>
     Simulation.runUnsafe(
-      { nodes, protocol: Swim.layer(options) },
+      { nodes, parts: Swim.layer(options) },
       (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "5 seconds" }), program(sim))
     )
 

@@ -26,7 +26,7 @@ it.each(
       nodes: 2,
       layer: Carts.layer,
       // nothing repairs the lost rumor of a write, so only a comparison of the maps finds the entry
-      protocol: Layer.merge(DirectMail.layer(), watched),
+      parts: Layer.merge(DirectMail.layer(), watched),
       gossip: { broadcast: { antiEntropy: { mode: "off" } }, replication: { antiEntropy: { comparison } } }
     },
     Effect.fnUntraced(function*(sim) {
@@ -64,7 +64,7 @@ it.each([true, false])(
       })
     }
     run(
-      { nodes: 3, layer: Carts.layer, protocol: Layer.succeed(PeerSelection.PeerSelection, neverN2) },
+      { nodes: 3, layer: Carts.layer, parts: Layer.succeed(PeerSelection.PeerSelection, neverN2) },
       Effect.fnUntraced(function*(sim) {
         const summaries = () => sim.count("n2", Gossip.Metrics.messages, { kind: "ReplicaSummary", direction: "in" })
         yield* sim.advance("5 seconds")

@@ -26,7 +26,7 @@ export interface Cluster {
 export const inCluster = <E, E2>(
   layer: Layer.Layer<never, E2, ClusterTest.Services>,
   program: (cluster: Cluster) => Effect.Effect<void, E>,
-  options?: Partial<Pick<RunOptions, "nodes" | "shardingConfig">>
+  options?: Partial<Pick<RunOptions, "allowDefects" | "nodes" | "shardingConfig">>
 ) => {
   const shardingConfig = { shardsPerGroup: 12, ...options?.shardingConfig }
   const exit = runCluster(

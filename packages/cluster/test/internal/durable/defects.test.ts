@@ -25,7 +25,7 @@ const handlers = {
   Watch: () => Stream.die(bug)
 }
 
-type Call = (counter: ReturnType<Effect.Success<typeof Counter.client>>) => Effect.Effect<unknown, unknown>
+type Call = (counter: ReturnType<Effect.Success<typeof Counter.client>>) => Effect.Effect<unknown, Error>
 
 /** Makes a call, and ignores its result. */
 const run = (build: () => typeof handlers, call: Call) => {

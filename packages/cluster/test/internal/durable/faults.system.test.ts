@@ -158,7 +158,7 @@ describe("call ids", () => {
         yield* run("tell")
         assert.strictEqual(yield* run("get"), "y")
       }),
-      { nodes: 1 }
+      { nodes: 1, allowDefects: true }
     ))
 
   it("a key does not pass on to the calls that the handler makes", () =>

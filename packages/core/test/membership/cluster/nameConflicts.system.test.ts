@@ -18,7 +18,7 @@ describe.each(Object.entries(protocols))("the problem NameConflict with %s", (_,
   ) =>
     run(
       { nodes: 5, start: false, parts, gossip: { seeds: ["n0", "n3"] } },
-      Effect.fnUntraced(function*(sim, lines) {
+      Effect.fnUntraced(function*(sim: Simulation.Simulation, lines: ReadonlyArray<string>) {
         for (const name of ["n0", "n1", "n3"]) yield* sim.start(name)
         yield* sim.start("n2", { id: "worker" })
         yield* sim.advance("10 seconds")

@@ -15,6 +15,8 @@ const layer = Layer.merge(
   Layer.provide(MemberRpc.layerServer(Api), Api.toLayer({ Greet: () => Effect.void }))
 )
 
+type Traffic = Effect.Effect<Effect.Effect<void, Error>, never, News | Simulation.Services | Scope.Scope>
+
 /** What n0 does once per second. Each kind of traffic needs a connection to n2. */
 const traffic = {
   messages: News.useSync((news) => news.publish("x".repeat(5000))),
@@ -31,7 +33,8 @@ const run = <E>(
     Effect.fnUntraced(function*(sim) {
       yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
       for (const kind of kinds) {
-        const send = yield* sim.on("n0", traffic[kind] as Effect.Effect<Effect.Effect<unknown, Error>>)
+        const makeSend: Traffic = traffic[kind]
+        const send = yield* sim.on("n0", makeSend)
         yield* sim.on("n0", send.pipe(Effect.exit, Effect.delay("1 second"), Effect.forever, Effect.forkScoped))
       }
       yield* sim.advance("3 seconds")
