@@ -112,8 +112,11 @@ export class AntiEntropy {
     for (const { address } of selector.next(1)) this.sendSummary(address)
     this.#intervals++
     if (selector.acceptsAnyPeer === true || this.#intervals % intervalsPerRandomPeer !== 0) return
-    const index = Math.floor(random.nextDoubleUnsafe() * members.size)
-    this.sendSummary(members.at(index).address)
+    const draw = (bound: number) => Math.floor(random.nextDoubleUnsafe() * bound)
+    // Begin at a random collection. If not all collections fit into one summary, the rotation could otherwise be at the
+    // same place in each of these intervals, and some collections would never leave the ring.
+    this.#rotation = draw(this.#collections.size)
+    this.sendSummary(members.at(draw(members.size)).address)
   }
 
   sendSummary(to: Address): void {
