@@ -69,7 +69,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
     report(nameOf(index), tick, {
       address: addressOf(index),
       settings: {
-        protocol: "Swim",
+        membership: "Swim",
         protection: "cluster key",
         seeds: "gossip.default.svc:7946",
         leases: "the lease store 5f1c9a"

@@ -69,7 +69,7 @@ describe("the status document", () => {
         yield* sim.advance("3 seconds")
         const [first, second] = [yield* sim.peek("n0", document), yield* sim.peek("n1", document)]
         assertValid(second)
-        assert.include(second.settings, { protocol: "Swim", protection: "key", sealing: "require" })
+        assert.include(second.settings, { membership: "Swim", protection: "key", sealing: "require" })
         assert.match(second.settings["leases"]!, /^the lease store/)
         assert.deepStrictEqual(second.members.map(({ name }) => name), ["n1", "n0"])
         assert.deepStrictEqual(second.members.map(({ zone }) => zone), [undefined, "a"])

@@ -160,7 +160,7 @@ export const Document = Schema.Struct({
   startedAt: Millis,
   /** The time at which the node has written this document. */
   writtenAt: Millis,
-  /** Settings by name, such as `protocol`, `protection`, `seeds` and `leases`. */
+  /** Settings by name, such as `membership`, `protection`, `seeds` and `leases`. */
   settings: Schema.Record(Schema.String, Schema.String),
   /** The missing conditions of `Readiness`. The node is ready if the list is empty. */
   notReady: Schema.Array(Schema.Struct({ name: Schema.String, reason: Schema.String })),

@@ -62,7 +62,7 @@ const rules: ReadonlyArray<Rule> = [
   },
   {
     kind: "WrongProtocol",
-    describe: ({ settings: { protocol } }) => protocol && `the membership protocol ${protocol}`,
+    describe: ({ settings: { membership } }) => membership && `the membership protocol ${membership}`,
     remedy: "Give all nodes the same `membership` (GOSSIP_MEMBERSHIP)."
   },
   {
