@@ -32,6 +32,9 @@
  *   saves an idle node one datagram in each interval.
  * - An empty copy of a map or a CRDT is filled in every mode.
  * - Give all nodes the same mode. For example, a node with `push` gets no repairs if all its peers use `pull`.
+ * - Nodes disagree slightly about the age of a rumor, so a comparison can leave out a rumor whose age is within 0.5 s
+ *   of `settling` or of the `retention`. So let the `retention` exceed `settling` by 1 s plus several intervals. For
+ *   example, with the default `settling` and a `retention` of 2 s, `pull` repairs nothing.
  *
  * **Example** (Comparing less often)
  *
@@ -147,6 +150,7 @@ export const only: Strategy = {
  *   does not spread.
  * - A `Topic` also asks its publisher for missing messages, which hides the differences between the modes. To see them,
  *   use `Broadcast` or a map.
+ * - A change of `Presence` travels only with the comparisons of presence, which an idle node starts every 5 s.
  * - A node that leaves still hands its updates to other members.
  *
  * @category layers

@@ -145,6 +145,7 @@ export const shuffledRoundRobin: PeerSelection = {
  *
  * Anti-entropy of topics never leaves the ring, and moves a rumor by about one node per interval. So it does not repair
  * a loss behind a broken link, or at a node that the rumor cannot reach within the `retention` of `Broadcast.Options`.
+ * If such a node cannot reach the publisher either, it may not notice the loss, and then reports no gap.
  *
  * @category constructors
  * @since 0.1.0
