@@ -28,7 +28,8 @@ const compare = (file: string, notes: ReadonlyArray<string>, parts: ReadonlyArra
 // membership
 // -----------------------------------------------------------------------------
 
-const leftOut = "Left out: repeated messages, checks of an address, and the routine between a and b."
+const leftOut =
+  "Left out: repeated messages, messages that verify an address, and the routine messages between a and b."
 
 /** Leaves out the values of φ, because they depend on the exact times of the heartbeats. */
 const withoutPhi = (part: Part): Part => ({ ...part, steps: part.steps.filter(({ text }) => !text.includes("φ")) })
@@ -167,8 +168,13 @@ describe("nodes exchange the messages of the committed trace", { tags: "pinned-s
     await compare("crash-cluster-bus", ["ClusterBus: a crash.", leftOut], [crash!])
   })
 
-  it("for a crash with Swim", () =>
-    compare("crash-swim", ["Swim: a crash.", leftOut], joinAndCrash("swim", options).slice(1)))
+  it("for a crash with Swim", () => {
+    const notes = [
+      "Swim: a crash. With a ping-req, a node asks a peer to ping c. With a nack, the peer reports that c has not answered.",
+      leftOut
+    ]
+    return compare("crash-swim", notes, joinAndCrash("swim", options).slice(1))
+  })
 
   it("for a crash with Heartbeat", () => {
     const notes = ["Heartbeat: a crash. A node suspects a member when φ passes the threshold.", leftOut]
@@ -183,7 +189,7 @@ describe("nodes exchange the messages of the committed trace", { tags: "pinned-s
   it("for rumor mongering", () => {
     const notes = [
       "RumorMongering with k = 2 and eager: false. In each round, a node that has the rumor tells one random peer.",
-      "The node stops when two peers in a row already had the rumor.",
+      "The node stops when it gets the feedback \"I had it already\" twice in a row.",
       "Left out: the messages of membership, and the digests of anti-entropy."
     ]
     return compare("rumor-mongering", notes, rumorMongering())
@@ -193,7 +199,9 @@ describe("nodes exchange the messages of the committed trace", { tags: "pinned-s
     it(`for anti-entropy of a map by ${name}`, () => {
       const notes = [
         `Anti-entropy of a map by ${name}, with AntiEntropy.layerOnly.`,
-        "If the checksums differ, b opens a session. From the coded symbols of a, b calculates which entries differ.",
+        "Node a starts the comparison with a checksum. The checksum of b differs, so b opens a session.",
+        "Node a answers with coded symbols, which are sums of the hashes of its entries. From them, b calculates which entries differ.",
+        "Although b has opened the session, the mode is the direction of the entries as seen from a.",
         "Left out: the messages of membership. docs/messages.md describes each message."
       ]
       return compare(`anti-entropy-${name}`, notes, comparison(mode))
