@@ -59,7 +59,7 @@ describe("on one machine", () => {
       Effect.gen(function*() {
         const { context } = yield* start(Node({ ...loopback, discovery: "seeds", membership: protocol }))
         const { settings } = yield* Context.get(context, Status.Status).get
-        assert.include(settings, { protocol: expected })
+        assert.include(settings, { membership: expected })
       })
   )
 
