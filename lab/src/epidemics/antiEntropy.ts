@@ -40,8 +40,8 @@ export const messagesPerExchange = (mode: Theory.Mode): number => {
         retention: Infinity,
         dedupWindow: Infinity,
         // only the first node starts an exchange, after a second
-        antiEntropy: { mode, interval: index === 0 ? 1000 : 1e9, settling: 0 },
-        pacing: { phase: index === 0 ? 0 : 0.5, isAntiEntropyConstant: true },
+        antiEntropy: { mode, interval: index === 0 ? 1000 : 3_600_000, settling: 0 },
+        pacing: { phase: index === 0 ? 0 : 0.5 },
         onRumor: () => {}
       }).make(context, undefined)
   })

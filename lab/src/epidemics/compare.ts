@@ -1,4 +1,5 @@
 /** `pnpm lab compare`: compares all strategies. */
+import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
 import { json, oneOf, plot, print, seed, several, threads, write } from "../flags/flags.ts"
@@ -10,8 +11,15 @@ import type { Compare } from "./keys.ts"
 import * as Plots from "./plots.ts"
 import { printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
+import type { AntiEntropySetting } from "./strategies.ts"
 
 type Key = Compare<Name>
+
+const defaultAntiEntropy: AntiEntropySetting = {
+  mode: "pushPull",
+  interval: Broadcast.defaults.antiEntropy.interval / roundMillis,
+  settling: Broadcast.defaults.antiEntropy.settling / roundMillis
+}
 
 export const command = Command.make(
   "compare",
@@ -53,8 +61,9 @@ export const command = Command.make(
         loss,
         selection,
         timing,
+        roundMillis,
         strategy: get(strategy).setting(eager),
-        antiEntropy: antiEntropy ? { mode: "pushPull", settling: 5 } : undefined
+        antiEntropy: antiEntropy ? defaultAntiEntropy : undefined
       }),
       { runs, seed, threads }
     )

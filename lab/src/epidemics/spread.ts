@@ -1,16 +1,17 @@
 /**
- * Spreads one rumor among many nodes, and measures the result. The nodes run the production state machines in the
- * testkit's `Experiment`.
+ * Spreads one rumor among many nodes, and measures the result. Each node is only the production state machine of the
+ * broadcast, in an `Experiment`. Its rumors never expire, as in the papers. Apart from that and from synchronous rounds,
+ * the nodes must have only settings that a user can choose, because we publish their figures.
  *
  * - **Synchronous** runs follow the papers: the rounds of all nodes start at the same time, and messages take hardly
  *   any time. The origin publishes in round 0, and the first contacts are in round 1.
- * - **Asynchronous** runs are realistic: each node starts its rounds at a different time, and each round is delayed by
- *   up to a tenth of a round. The median latency of a message is a twentieth of a round, and the 99th percentile is a
- *   quarter of a round.
+ * - **Asynchronous** runs are realistic: each node starts its rounds at a different time. The median latency of a
+ *   message is a twentieth of a round, and the 99th percentile is a quarter of a round.
  *
  * Times are in rounds. In synchronous runs, a time is the number of the round. In asynchronous runs, it is the time
  * divided by the duration of a round.
  */
+import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
 import * as PeerSelection from "@effect-gossip/core/broadcast/PeerSelection"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as BroadcastMachine from "../../../packages/core/src/broadcast/internal/machine.ts"
@@ -18,7 +19,7 @@ import { combine, type SpreadReport } from "../../../packages/core/src/broadcast
 import * as Experiment from "../experiment/Experiment.ts"
 import * as Strategies from "./strategies.ts"
 
-const { quietRounds, roundMillis } = Strategies
+const { quietRounds } = Strategies
 
 // -----------------------------------------------------------------------------
 // model
@@ -39,7 +40,7 @@ export const selections: { readonly [name in Selection]: PeerSelection.PeerSelec
 export interface Setting {
   readonly nodes: number
   readonly strategy: Strategies.StrategySetting
-  /** If set, each node also runs anti-entropy with one peer per round. */
+  /** If set, each node also runs anti-entropy. */
   readonly antiEntropy?: Strategies.AntiEntropySetting | undefined
   readonly selection: Selection
   /** Number of the nodes that form a second network behind one link. Each network is a zone. Default: no zones. */
@@ -47,6 +48,8 @@ export interface Setting {
   /** Share of datagrams that are lost. */
   readonly loss: number
   readonly timing: Timing
+  /** Duration of a round in milliseconds. It can affect a result in rounds, because the timeouts of a node are fixed. */
+  readonly roundMillis: number
   /** Size of the payload in bytes. */
   readonly payload: number
   /** If true, the run ends when all nodes have the rumor. If false, it ends when no node sends the rumor any more. */
@@ -60,6 +63,7 @@ export const defaults = {
   selection: "uniform",
   loss: 0,
   timing: "synchronous",
+  roundMillis: Strategies.roundMillis,
   payload: 100,
   untilAllKnow: false,
   atMost: 1000
@@ -108,9 +112,9 @@ const warmUp = 3
 
 /** Runs a setting. The same seed gives the same run. */
 export const observe = (setting: Setting, seed: string): Run => {
-  const { antiEntropy, atMost, nodes, remote = 0, timing } = setting
+  const { antiEntropy, atMost, nodes, remote = 0, roundMillis, timing } = setting
   const isSynchronous = timing === "synchronous"
-  const strategy = Strategies.make(setting.strategy)
+  const strategy = Strategies.make(setting.strategy, roundMillis)
   const milestones: Array<number> = []
   let heard = 0
   let delaySum = 0
@@ -125,7 +129,11 @@ export const observe = (setting: Setting, seed: string): Run => {
     while (heard * milestoneSteps >= milestones.length * nodes) milestones.push(delay)
   }
   const protocol = BroadcastMachine.makeProtocol({
-    ...Strategies.broadcastOptions(antiEntropy, isSynchronous),
+    ...Broadcast.defaults,
+    retention: Infinity,
+    dedupWindow: Infinity,
+    antiEntropy: Strategies.antiEntropyOptions(antiEntropy, roundMillis),
+    pacing: isSynchronous ? { phase: 0 } : undefined,
     selection: selections[setting.selection],
     strategy,
     onRumor
@@ -156,7 +164,7 @@ export const observe = (setting: Setting, seed: string): Run => {
 
   const curve: Array<number> = []
   const limit = Strategies.polls(setting.strategy) || antiEntropy !== undefined
-    ? quietRounds.polling
+    ? quietRounds.polling * (antiEntropy?.interval ?? 1)
     : quietRounds.silent
   // keep the report of the last round with a payload, so that later pulls do not count
   let last = before

@@ -1,5 +1,5 @@
 /** The strategies that the lab compares, keyed by their command-line names. */
-import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
+import type * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
 import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
 import * as DirectMailWithRepair from "@effect-gossip/core/broadcast/DirectMailWithRepair"
 import * as PushThenPull from "@effect-gossip/core/broadcast/PushThenPull"
@@ -33,24 +33,24 @@ const none: Strategy = {
   })
 }
 
-/** Duration of a round, in milliseconds. In this time, a message can pass through hundreds of nodes. */
+/** Default duration of a round, in milliseconds. In this time, a message can pass through hundreds of nodes. */
 export const roundMillis = 1000
 
-/** Makes a strategy whose rounds last {@link roundMillis}. Throws `InvalidOption`. */
-export const make = (setting: StrategySetting): Strategy => {
+/** Makes a strategy whose rounds last `roundInterval` milliseconds. Throws `InvalidOption`. */
+export const make = (setting: StrategySetting, roundInterval = roundMillis): Strategy => {
   switch (setting.name) {
     case "rumor-mongering":
-      return Effect.runSync(RumorMongering.make({ ...setting.options, roundInterval: roundMillis }))
+      return Effect.runSync(RumorMongering.make({ ...setting.options, roundInterval }))
     case "push-then-pull":
-      return Effect.runSync(PushThenPull.make({ ...setting.options, roundInterval: roundMillis }))
+      return Effect.runSync(PushThenPull.make({ ...setting.options, roundInterval }))
     case "direct-mail-with-repair":
-      return Effect.runSync(DirectMailWithRepair.make({ ...setting.options, roundInterval: roundMillis }))
+      return Effect.runSync(DirectMailWithRepair.make({ ...setting.options, roundInterval }))
     case "direct-mail":
-      return Effect.runSync(DirectMail.make({ burst: 100_000, ...setting.options, roundInterval: roundMillis }))
+      return Effect.runSync(DirectMail.make({ burst: 100_000, ...setting.options, roundInterval }))
     case "median-counter":
-      return MedianCounter.make({ ...setting.options, roundInterval: roundMillis })
+      return MedianCounter.make({ ...setting.options, roundInterval })
     case "piggyback":
-      return Piggyback.make({ ...setting.options, roundInterval: roundMillis })
+      return Piggyback.make({ ...setting.options, roundInterval })
     case "none":
       return none
   }
@@ -62,28 +62,20 @@ export const polls = (setting: StrategySetting): boolean =>
   (setting.name === "rumor-mongering" && setting.options.mode !== undefined && setting.options.mode !== "push") ||
   (setting.name === "push-then-pull" && setting.options.pull === "always")
 
-/** Anti-entropy with one peer per round. */
+/** Anti-entropy with one peer at a time. */
 export interface AntiEntropySetting {
   readonly mode: Exclude<Broadcast.Settings["antiEntropy"]["mode"], "off">
+  /** Time between two comparisons, in rounds. Default: 1. */
+  readonly interval?: number | undefined
   /** Minimum age that a rumor must reach before anti-entropy includes it, in rounds. */
   readonly settling: number
 }
 
-/** Returns the broadcast options of the papers: rumors never expire, and anti-entropy runs only if it is set. */
-export const broadcastOptions = (antiEntropy: AntiEntropySetting | undefined, isSynchronous: boolean) => ({
-  ...Broadcast.defaults,
-  retention: Infinity,
-  dedupWindow: Infinity,
-  antiEntropy: {
-    mode: antiEntropy?.mode ?? "off" as const,
-    interval: roundMillis,
-    settling: (antiEntropy?.settling ?? 0) * roundMillis
-  },
-  pacing: {
-    ...(isSynchronous ? { phase: 0 } : { jitter: 0.1 }),
-    // with pull, nodes must run anti-entropy even if they have no rumors
-    isAntiEntropyConstant: antiEntropy?.mode !== "push"
-  }
+/** Returns the option `broadcast.antiEntropy` of a node. Without a setting, anti-entropy is off. */
+export const antiEntropyOptions = (setting: AntiEntropySetting | undefined, roundInterval = roundMillis) => ({
+  mode: setting?.mode ?? "off" as const,
+  interval: (setting?.interval ?? 1) * roundInterval,
+  settling: (setting?.settling ?? 0) * roundInterval
 })
 
 /**

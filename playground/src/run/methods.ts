@@ -19,8 +19,9 @@ const strategyOf = ({ k, method, mode }: Settings): Strategies.StrategySetting =
 /** The methods of the papers run in synchronous rounds. The default strategy runs as it does in production. */
 export const hasRounds = ({ method }: Settings): boolean => method !== "default"
 
-const asInPapers = ({ method, mode }: Settings) =>
-  Strategies.broadcastOptions({ mode: method === "anti-entropy" ? mode : "pushPull", settling: 0 }, true)
+/** A repair uses `pull`, because in the other modes a node that has missed the only rumor starts no comparison. */
+const antiEntropyOf = ({ method, mode }: Settings) =>
+  Strategies.antiEntropyOptions({ mode: method === "anti-entropy" ? mode : "pull", settling: 0 })
 
 /** Makes a node use the chosen method. With direct mail and rumors, anti-entropy runs only during a repair. */
 export const layer = (settings: Settings, isRepairing: () => boolean): Layer.Layer<never> =>
@@ -28,7 +29,7 @@ export const layer = (settings: Settings, isRepairing: () => boolean): Layer.Lay
     Layer.succeed(Strategy, Strategies.make(strategyOf(settings))),
     PeerSelection.layerUniform,
     Layer.succeed(Pacing, {
-      ...asInPapers(settings).pacing,
+      phase: 0,
       asksPublishers: false,
       isAntiEntropyPaused: () => settings.method !== "anti-entropy" && !isRepairing()
     })
@@ -38,7 +39,7 @@ export const layer = (settings: Settings, isRepairing: () => boolean): Layer.Lay
 export const broadcast = (settings: Settings): Broadcast.Options => ({
   retention: "1 day",
   dedupWindow: "1 day",
-  ...hasRounds(settings) && { antiEntropy: asInPapers(settings).antiEntropy }
+  ...hasRounds(settings) && { antiEntropy: antiEntropyOf(settings) }
 })
 
 /** Returns the number of rounds without a copy after which a message counts as stopped. Anti-entropy never stops. */

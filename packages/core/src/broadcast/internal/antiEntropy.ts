@@ -97,7 +97,7 @@ export class AntiEntropy {
     this.#counts = counts.of("anti-entropy")
     const selection = options.antiEntropySelection ?? options.selection
     this.#selector = selection.make(context.id, context.members, context.random)
-    this.#rounds = new Rounds(environment, options.antiEntropy.interval, 0, () => {
+    this.#rounds = new Rounds(environment, options.antiEntropy.interval, () => {
       const [peer] = this.#selector.next(1)
       if (peer !== undefined) this.#compareWith(peer.address)
       return this.#hasWork

@@ -7,7 +7,6 @@ import type { Environment } from "./environment.ts"
 export class Rounds {
   readonly #environment: Environment
   readonly #interval: number
-  readonly #jitter: number
   readonly #onRound: () => boolean
   /** A round begins this number of milliseconds after each multiple of the interval. */
   readonly #offset: number
@@ -16,15 +15,11 @@ export class Rounds {
   #isRequested = false
   #hasEnded = false
 
-  /**
-   * @param jitter maximum delay of a round, as a share of the interval
-   * @param onRound called in each requested round. Returns whether to request the next round as well
-   */
-  constructor(environment: Environment, interval: number, jitter: number, onRound: () => boolean) {
+  /** @param onRound called in each requested round. Returns whether to request the next round as well */
+  constructor(environment: Environment, interval: number, onRound: () => boolean) {
     const { context, options } = environment
     this.#environment = environment
     this.#interval = interval
-    this.#jitter = jitter
     this.#onRound = onRound
     this.#offset = (options.pacing?.phase ?? context.random.nextDoubleUnsafe()) * interval
     this.#first = this.#indexNow()
@@ -46,8 +41,7 @@ export class Rounds {
     this.#isRequested = true
     const { clock, context } = this.#environment
     const index = Math.max(this.#index, this.#indexNow()) + 1
-    const jitter = this.#jitter === 0 ? 0 : this.#jitter * context.random.nextDoubleUnsafe() * this.#interval
-    context.setTimer(this.#offset + index * this.#interval + jitter - clock.now, () => {
+    context.setTimer(this.#offset + index * this.#interval - clock.now, () => {
       this.#isRequested = false
       // set the index here, because rounding errors can make the timer expire just before the round begins
       this.#index = Math.max(this.#index, index)

@@ -82,21 +82,4 @@ describe("the rounds of a strategy", () => {
     lab.advance(150)
     assert.deepStrictEqual(rounds(strategy), [10, 11])
   })
-
-  it("each round can start with a random delay", () => {
-    const strategy = new Recorder(3)
-    const lab = new Lab({ strategy, pacing: { phase: 0, jitter: 0.5 }, antiEntropy: { mode: "off" } })
-    const times: Array<number> = []
-    strategy.onRound = () => {
-      times.push(lab.now)
-      return true
-    }
-    strategy.host.requestRounds()
-    lab.receive(rumor(1))
-    lab.advance(10_000)
-    const late = times.map((at) => at % 200)
-    assert.isTrue(late.every((millis) => millis <= 100))
-    assert.isAbove(Math.max(...late), 60)
-    assert.isAbove(times.length, 45)
-  })
 })

@@ -24,14 +24,14 @@ export class ActiveStrategy implements Host {
   readonly #rounds: Rounds
 
   constructor(strategy: Strategy, environment: Environment, lazyPush: LazyPush) {
-    const { context, counts, options: { pacing, selection } } = environment
+    const { context, counts, options: { selection } } = environment
     this.strategy = strategy
     this.counts = counts.of(strategy.name)
     this.#environment = environment
     this.#lazyPush = lazyPush
     this.#inZone = { counts: this.counts }
     this.selector = selection.make(context.id, context.members, context.random)
-    this.#rounds = new Rounds(environment, strategy.roundInterval, pacing?.jitter ?? 0, () => this.instance.onRound())
+    this.#rounds = new Rounds(environment, strategy.roundInterval, () => this.instance.onRound())
     this.instance = strategy.make(this)
   }
 

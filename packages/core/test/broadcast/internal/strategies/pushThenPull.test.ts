@@ -46,9 +46,10 @@ describe("push-then-pull", () => {
   })
 
   it("does not push a rumor in the round in which it has arrived, even if the timer of that round is late", () => {
-    const node = lab(100, {}, { pacing: { phase: 0, jitter: 1 }, random: { nextDoubleUnsafe: () => 0.5 } })
+    const node = lab(100)
     node.publish()
-    node.advance(250)
+    // the node is paused, so the timer of the round at 200 ms has not run yet
+    node.now += 250
     node.receive(rumor(1, { counter: 1 }), a)
     node.advance(50)
     assert.strictEqual(node.messages("Rumor").length, 1)
