@@ -1,4 +1,5 @@
 /** The strategies that the lab compares, keyed by their command-line names. */
+import * as AntiEntropy from "@effect-gossip/core/broadcast/AntiEntropy"
 import type * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
 import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
 import * as DirectMailWithRepair from "@effect-gossip/core/broadcast/DirectMailWithRepair"
@@ -17,21 +18,8 @@ export type StrategySetting =
   | { readonly name: "direct-mail"; readonly options: Partial<DirectMail.Options> }
   | { readonly name: "median-counter"; readonly options: Partial<MedianCounter.Options> }
   | { readonly name: "piggyback"; readonly options: Partial<Piggyback.Options> }
-  /** Nodes with this strategy spread no rumors, so that a run shows only the effect of anti-entropy. */
+  /** The strategy of `AntiEntropy.layerOnly`, so that a run shows only the effect of anti-entropy. */
   | { readonly name: "none" }
-
-const none: Strategy = {
-  kind: 255,
-  name: "none",
-  roundInterval: 1000,
-  make: () => ({
-    onRumor: () => {},
-    onDuplicate: () => {},
-    receive: () => {},
-    onRound: () => false,
-    forget: () => {}
-  })
-}
 
 /** Default duration of a round, in milliseconds. In this time, a message can pass through hundreds of nodes. */
 export const roundMillis = 1000
@@ -52,7 +40,7 @@ export const make = (setting: StrategySetting, roundInterval = roundMillis): Str
     case "piggyback":
       return Piggyback.make({ ...setting.options, roundInterval })
     case "none":
-      return none
+      return AntiEntropy.only
   }
 }
 

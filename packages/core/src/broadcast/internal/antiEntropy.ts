@@ -112,8 +112,7 @@ export class AntiEntropy {
    * `AntiEntropy.only`. Any other strategy brings the first rumor by itself, so an idle node can save these datagrams.
    */
   get #isConstant(): boolean {
-    const { antiEntropy: { mode }, pacing, strategy, topics } = this.#environment.options
-    if (pacing?.isAntiEntropyConstant !== undefined) return pacing.isAntiEntropyConstant
+    const { antiEntropy: { mode }, strategy, topics } = this.#environment.options
     if (mode !== "pushPull") return mode === "pull"
     if (strategy.kind === antiEntropyOnly) return true
     return [...topics ?? []].some(([topic, { kind }]) => kind === antiEntropyOnly && !isFireAndForget(topic))
