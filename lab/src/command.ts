@@ -13,7 +13,10 @@ export const command = Command.make("lab").pipe(
   Membership   trace, detection, loss, lifeguard, load: see docs/reference/membership.md
   Replication  reconcile, growth: see docs/reference/replication.md and docs/growth.md
   Security     attack: see docs/reference/security.md
-  Epidemics    all other commands, which spread one rumor: see docs/epidemics.md`
+  Epidemics    all other commands, which spread one rumor: see docs/epidemics.md
+
+  The epidemics and reconcile run bare state machines, and rumors never expire in them.
+  The other commands run whole nodes.`
   ),
   Command.withSubcommands([
     ...Membership.commands,

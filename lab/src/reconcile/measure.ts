@@ -2,6 +2,8 @@
  * Measures the costs of a reconciliation session between two replicas in one process. All messages are encoded and
  * decoded.
  */
+import { chunkSize } from "@effect-gossip/core/node/Protocol"
+import * as Replication from "@effect-gossip/core/replication/Replication"
 import { Schema } from "effect"
 import { SchemaBinary } from "effect/encoding"
 import * as Reconciliation from "./reconciliation.ts"
@@ -145,14 +147,17 @@ const sizeOfEntries = (
   return size
 }
 
+/** The size limit of the messages of a node with the default options. */
+const maxBytes = Schema.decodeSync(Replication.Options)({}).maxChunk - Reconciliation.envelopeSize
+
 const run = (a: Replica, b: Replica, strategy: Reconciliation.Strategy) => {
-  const options = { ...Reconciliation.defaults, strategy }
+  const options = { ...Reconciliation.defaults, strategy, maxBytes, limit: chunkSize }
   const started = process.cpuUsage()
   const session = new Reconciliation.Session(a, options)
   let [bytes, valueBytes, roundTrips] = [0, 0, 0]
   for (let request = session.next(); request !== undefined; request = session.next()) {
     const asked = encodeRequest(request)
-    const answer = Reconciliation.respond(b, decodeRequest(asked), options.maxBytes)
+    const answer = Reconciliation.respond(b, decodeRequest(asked), maxBytes, chunkSize)
     if (answer === undefined) throw new Error(`${strategy}: a request was refused`)
     const answered = encodeResponse(answer)
     session.receive(decodeResponse(answered))

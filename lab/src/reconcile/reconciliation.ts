@@ -5,3 +5,4 @@ export { forEachEntry, SessionRequest, SessionResponse } from "../../../packages
 export { type Reconcilable, Strategy } from "../../../packages/core/src/reconciliation/reconcilable.ts"
 export { respond } from "../../../packages/core/src/reconciliation/responder.ts"
 export { defaults, Session } from "../../../packages/core/src/reconciliation/session.ts"
+export { envelopeSize } from "../../../packages/core/src/replication/internal/antiEntropy/session.ts"
