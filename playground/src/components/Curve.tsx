@@ -70,8 +70,8 @@ const Notes = ({ isLucky, settings, spread }: Progress & { readonly isLucky: boo
     : spread?.repairedFrom !== undefined
     ? (
       <p className="note">
-        Anti-entropy finds every node that it can reach, so real nodes run it all the time by default. Here the nodes pull,
-        and it ends with your next message. The chart leaves out the idle rounds before the repair.
+        Anti-entropy finds every node that it can reach, so real nodes run it all the time by default. Here the nodes
+        pull, and it ends with your next message. The chart leaves out the idle rounds before the repair.
       </p>
     )
     : (

@@ -1,0 +1,70 @@
+/**
+ * The lab reproduces the tables of Demers et al. with bare state machines, in synchronous rounds. This test shows that
+ * whole nodes have the same residue and traffic. They join as usual, and use only public options.
+ */
+import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
+import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import { scaled } from "../../../packages/core/test/support/scale.ts"
+import { estimate } from "../../src/epidemics/figures.ts"
+import * as Published from "../../src/epidemics/published.ts"
+
+const nodes = scaled(200, Published.nodes)
+const rumorsPerRow = 12
+const roundMillis = 20
+
+/** Spreads one rumor after another with the counter `k`, and returns the residue and the traffic of each. */
+const measure = Effect.fnUntraced(function*(sim: Simulation.Simulation, k: number) {
+  const topic = `counter-${k}`
+  const strategy = yield* RumorMongering.make({ k, eager: false, roundInterval: roundMillis })
+  let heard = 0
+  for (const { name } of sim.nodes) {
+    yield* sim.on(name, Broadcast.use((broadcast) => broadcast.subscribe(topic, { strategy, onRumor: () => heard++ })))
+  }
+
+  const countCopies = Effect.gen(function*() {
+    let copies = 0
+    for (const { name } of sim.nodes) {
+      const reports = yield* sim.peek(name, Broadcast.use((broadcast) => broadcast.reports))
+      copies += reports.get(strategy.name)?.payloadMessages ?? 0
+    }
+    return copies
+  })
+
+  const residues: Array<number> = []
+  const traffics: Array<number> = []
+  let copiesBefore = yield* countCopies
+  for (const origin of sim.nodes.slice(0, rumorsPerRow)) {
+    heard = 0
+    yield* sim.on(origin.name, Broadcast.use((broadcast) => broadcast.publish(topic, new Uint8Array(1))))
+    // in the paper, the last node gets the rumor after about 17 rounds
+    yield* sim.advance(40 * roundMillis)
+    const copiesAfter = yield* countCopies
+    residues.push(1 - heard / nodes)
+    traffics.push((copiesAfter - copiesBefore) / nodes)
+    copiesBefore = copiesAfter
+  }
+  return { residue: estimate(residues), traffic: estimate(traffics) }
+})
+
+it(`${nodes} whole nodes have the residue and the traffic of table 1 of Demers et al. for k = 1 and k = 2`, () => {
+  const rows = Published.tables[0]!.rows.filter(({ k }) => k <= 2)
+  const results = Simulation.runUnsafe(
+    { nodes, link: { latency: 1 }, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "1 second" })
+      return yield* Effect.forEach(rows, ({ k }) => measure(sim, k))
+    })
+  )
+
+  for (const [index, row] of rows.entries()) {
+    for (const name of ["residue", "traffic"] as const) {
+      const { error, mean } = results[index]![name]
+      // the paper prints only two digits, so its 1.7 can be 3% too low or too high
+      const margin = 4 * error + 0.03 * row[name]
+      assert.closeTo(mean, row[name], margin, `${name} of ${mean} ±${error} for k = ${row.k}`)
+    }
+  }
+})
