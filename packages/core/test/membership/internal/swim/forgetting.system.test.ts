@@ -136,7 +136,8 @@ describe("reconnect attempts", () => {
     for (let i = options.live + 1; i <= options.live + options.dead; i++) node.receive(peer(i).dead)
     // skip the first minutes, in which attempts are more frequent
     node.advance(5 * 60_000)
-    node.requests = []
+    // End these attempts, as their timeouts would. A node does not repeat an attempt that is still open.
+    for (const request of node.takeRequests()) node.answer(request, undefined, "no")
     const tried = new Map<string, number>()
     for (let i = 0; i < intervals; i++) {
       node.advance(30_000)
