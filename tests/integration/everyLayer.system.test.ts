@@ -18,6 +18,7 @@ import { readFileSync } from "node:fs"
 
 const entry = { key: Schema.String, value: Schema.Int }
 class Prices extends Core.ReplicatedMap.Service<Prices>()("test/Prices", entry) {}
+class Archive extends Core.ReplicatedMap.Service<Archive>()("test/Archive", entry) {}
 class Online extends Core.Presence.Service<Online>()("test/Online", entry) {}
 class Visits extends Core.ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: GCounter }) {}
 class Sales extends Core.Topic.Service<Sales>()("test/Sales", { payload: Schema.Int }) {}
@@ -31,6 +32,7 @@ const Desks = Cluster.DurableEntity.make(Entity.fromRpcGroup("Desk", Calls), { s
 
 const Features = Layer.mergeAll(
   Layer.mergeAll(Prices.layer, Online.layer, Visits.layer, Sales.layer, Zone.layer),
+  Layer.provide(Archive.layer, Core.AntiEntropy.layerOnly),
   Layer.provideMerge(Room.toLayer(Effect.as(Open.use((open) => open.register(1)), handlers)), Open.layer),
   Layer.provide(
     Desks.toLayer((state) => ({ Ping: () => Effect.asVoid(state.update(() => 1)) })),
@@ -51,6 +53,7 @@ const consume = RateLimiter.RateLimiter.use(({ consume }) => consume({ key: "a",
 const write = Effect.gen(function*() {
   yield* Effect.sleep("1 second")
   yield* (yield* Prices).set("a", 1)
+  yield* (yield* Archive).set("a", 1)
   yield* (yield* Online).set("a", 1)
   yield* (yield* Visits).update(GCounter.increment)
   yield* (yield* Zone).set({ zone: 1 })

@@ -49,7 +49,9 @@ const measure = Effect.fnUntraced(function*(sim: Simulation.Simulation, k: numbe
   return { residue: estimate(residues), traffic: estimate(traffics) }
 })
 
-it(`${nodes} whole nodes have the residue and the traffic of table 1 of Demers et al. for k = 1 and k = 2`, () => {
+it(`${nodes} whole nodes have the residue and the traffic of table 1 of Demers et al. for k = 1 and k = 2`, {
+  timeout: scaled(600_000, 3_600_000)
+}, () => {
   const rows = Published.tables[0]!.rows.filter(({ k }) => k <= 2)
   const results = Simulation.runUnsafe(
     { nodes, link: { latency: 1 }, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },

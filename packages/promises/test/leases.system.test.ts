@@ -217,7 +217,7 @@ describe("a cron job", () => {
   })
 
   it("logs the exception of a run, and runs again at the next time", async () => {
-    const { a, cluster, lines } = await threeNodes({ startTime })
+    const { a, cluster, lines } = await threeNodes({ startTime, allowDefects: true })
     const failure = new Error("broken")
     await a.cron("tick", "* * * * * *", () => Promise.reject(failure))
 

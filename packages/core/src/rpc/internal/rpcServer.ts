@@ -41,7 +41,7 @@ interface Client {
  */
 const discardId = (id: number): number => -id
 
-/** What `layerServer` tells the protocol about its group of RPCs. */
+/** The facts about a group of RPCs that `layerServer` passes to the protocol. */
 interface Group {
   /** Returns whether the RPC with this tag is a stream. */
   readonly isStream: (tag: string) => boolean

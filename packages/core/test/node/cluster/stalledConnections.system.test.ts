@@ -17,7 +17,7 @@ const layer = Layer.merge(
 
 type Traffic = Effect.Effect<Effect.Effect<void, Error>, never, News | Simulation.Services | Scope.Scope>
 
-/** What n0 does once per second. Each kind of traffic needs a connection to n2. */
+/** The traffic that n0 sends once per second. Each kind of traffic needs a connection to n2. */
 const traffic = {
   messages: News.useSync((news) => news.publish("x".repeat(5000))),
   calls: Effect.map(MemberRpc.client(Api), (client) => client.to("n2").Greet())
