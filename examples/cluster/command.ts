@@ -25,7 +25,6 @@ const flags = {
     Flag.withDefault(8)
   ),
   protocol: Flag.Literals("membership", Protocols.names).pipe(
-    Flag.withAlias("p"),
     Flag.withDescription(`Default: ${Protocols.names[0]}`),
     // Give the default as an effect, because the help would otherwise repeat it, and exceed 80 columns.
     Flag.withDefault(Effect.succeed(Protocols.names[0]))
