@@ -55,7 +55,7 @@ it(`${nodes} whole nodes have the residue and the traffic of table 1 of Demers e
   const rows = Published.tables[0]!.rows.filter(({ k }) => k <= 2)
   const results = Simulation.runUnsafe(
     { nodes, link: { latency: 1 }, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
-    Effect.fnUntraced(function*(sim) {
+    Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "1 second" })
       return yield* Effect.forEach(rows, ({ k }) => measure(sim, k))
     })

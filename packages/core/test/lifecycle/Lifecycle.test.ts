@@ -111,7 +111,7 @@ describe("Lifecycle", () => {
       const parts = Layer.succeed(Discovery.Discovery, { register, listsOnlyRunningNodes })
       run(
         { nodes: 3, start: false, parts, gossip: { seeds: [] } },
-        Effect.fnUntraced(function*(sim) {
+        Effect.fnUntraced(function*(sim: Simulation.Simulation) {
           yield* sim.start("n0")
           yield* sim.kill("n0")
           listed.push(...sim.nodes.map(({ address }) => String(address)))
