@@ -139,7 +139,9 @@ describe("Lease.withLease with an async function", () => {
       assert.lengthOf(runs, 1)
       assert.lengthOf(errors, 1)
       assert.include(errors[0], "the job job has not stopped")
-      yield* advance(2000)
+      // The node has extended the lease until second 21, and the lease lasts 3 s. Count from the start of the test,
+      // because the rest of the shutdown takes a random time.
+      yield* advance(23_500 - (yield* Clock.currentTimeMillis))
       assert.isUndefined(next.pollUnsafe())
       yield* advance(2000)
       assert.deepStrictEqual(next.pollUnsafe(), Exit.void)
