@@ -64,8 +64,7 @@ const directions = (data: keyof typeof spread, modes: { active: Mode; passive: M
   Simulation.runUnsafe({
     nodes: ["active", "passive"],
     layer: Layer.merge(NameMap.layer, NameSet.layer),
-    parts: ({ name }) =>
-      name === "active" ? AntiEntropy.layerOnly : Layer.merge(AntiEntropy.layerOnly, ChoosesNobody),
+    parts: ({ name }) => name === "active" ? AntiEntropy.layerOnly : Layer.merge(AntiEntropy.layerOnly, ChoosesNobody),
     gossip: ({ name }) => {
       const antiEntropy = { mode: name === "active" ? modes.active : modes.passive }
       return { broadcast: { antiEntropy }, replication: { antiEntropy } }
