@@ -9,7 +9,7 @@ import {
   Swim
 } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
-import { Context, Effect, Layer, Logger, Option, Schema } from "effect"
+import { Context, DateTime, Effect, Layer, Logger, Option, Schema } from "effect"
 import { KeyValueStore } from "effect/persistence"
 import { TestClock } from "effect/testing"
 import * as TestNodes from "../src/TestNodes.ts"
@@ -53,7 +53,7 @@ it.effect("a test that sets the date before it starts its nodes gets no warning 
   const warnings: Array<string> = []
   const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
   return Effect.gen(function*() {
-    yield* TestClock.setTime(Date.UTC(2030, 0, 1, 23, 59, 50))
+    yield* TestClock.setTime(DateTime.toEpochMillis(DateTime.makeUnsafe("2030-01-01T23:59:50Z")))
     const [shop] = yield* TestNodes.start([Layer.provideMerge(Lease.layer(), node("shop", "10.0.0.1:7946"))])
     yield* Effect.provide(TestNodes.run(Lease.withLease("report", Effect.void)), shop)
     assert.deepStrictEqual(warnings, [])
