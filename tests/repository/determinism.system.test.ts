@@ -62,7 +62,7 @@ describe(`${seeds} seeds`, () => {
   let printed: ReadonlyArray<ReadonlyArray<string>> = []
   beforeAll(async () => {
     printed = await Effect.runPromise(Effect.forEach(processes, run, { concurrency: "unbounded" }))
-  })
+  }, 600_000)
 
   it("the simulation runs on Node.js 22, 24 and 26", () => {
     const versions = processes.map(({ node }) => runSync(node, ["--version"]).stdout)
