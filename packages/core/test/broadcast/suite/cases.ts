@@ -36,7 +36,8 @@ export const cases = (options: Options): ReadonlyArray<Case> =>
         (sim) =>
           Effect.suspend(() => {
             journal.now = sim.now
-            const fixture = { sim, names: sim.nodes.map((node) => node.name), bounds, journal }
+            const isReordering = link?.reordering !== undefined
+            const fixture = { sim, names: sim.nodes.map((node) => node.name), bounds, journal, isReordering }
             return Effect.andThen(test(fixture), Effect.sync(() => assertSound(fixture)))
           })
       )

@@ -7,10 +7,17 @@ import { agree, publish } from "./helpers.ts"
 
 const steps = 40
 
+/**
+ * The longest time in transit for two hops on the network that reorders, in milliseconds. The age of a rumor does not
+ * include this time, so a new node may get a rumor that was in transit at its start.
+ */
+const reorderedTransit = 240
+
 export const churn = (test: Register): void => {
   test("while nodes crash and restart, running nodes receive all new messages and no old ones", (fixture) =>
     Effect.gen(function*() {
-      const { bounds, journal, names, sim } = fixture
+      const { bounds, isReordering, journal, names, sim } = fixture
+      const transit = isReordering ? reorderedTransit : 0
       const draw = (bound: number) => Random.nextIntBetween(0, bound, { halfOpen: true })
       yield* agree(fixture)
       // the published messages, except those that may have ended with their publisher
@@ -66,7 +73,7 @@ export const churn = (test: Register): void => {
         const { since, told } = journal.of(name)
         const heard = new Set(told.map(({ payload }) => payload.n))
         for (const { at, by, n } of published) {
-          if (at <= since) {
+          if (at <= since - transit) {
             assert.isFalse(heard.has(n), `${name} started at ${since} and received ${n}, which was published at ${at}`)
           } // the others may not know a node that has just started
           else if (at > since + 5000) assert.isTrue(heard.has(n), `${name} did not receive ${n}, which ${by} published`)

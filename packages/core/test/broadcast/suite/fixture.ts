@@ -70,6 +70,8 @@ export interface Fixture {
   readonly names: ReadonlyArray<string>
   readonly bounds: { readonly [K in keyof Bounds]: Duration.Duration }
   readonly journal: Journal
+  /** Whether the network delays some datagrams, so that later ones overtake them. */
+  readonly isReordering: boolean
 }
 
 /** The application layer of a node. It provides at most one of the two topics. */
