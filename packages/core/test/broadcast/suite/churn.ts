@@ -8,8 +8,8 @@ import { agree, publish } from "./helpers.ts"
 const steps = 40
 
 /**
- * The longest time in transit for two hops on the network that reorders, in milliseconds. The age of a rumor does not
- * include this time, so a new node may get a rumor that was in transit at its start.
+ * The time in transit that this test allows on the network that reorders, in milliseconds. One hop takes up to 120 ms
+ * there. The age of a rumor does not include this time, so a new node can take a slightly older rumor for a new one.
  */
 const reorderedTransit = 240
 
