@@ -46,6 +46,12 @@
  * removed or replaced. This rule makes tombstones unnecessary (Bieniusa et al.: "An optimized conflict-free replicated
  * set", 2012).
  *
+ * **Values**
+ *
+ * A register, a set or a map stores a copy of each value, element or key that you pass. The schema makes this copy, so
+ * it has no fields outside the schema, and you may change your own object afterwards. But the results of `value` and
+ * `get` contain the stored copies, which all readers of the state share. Do not change them.
+ *
  * **Replicas**
  *
  * A replica is one incarnation of a node. A node that restarts without its state is a new replica, because it would
@@ -88,7 +94,7 @@ import {
   sortedKeys
 } from "./internal/dotStore.ts"
 import * as register from "./internal/register.ts"
-import { type Held, type Identities, identities, isReadable, values } from "./internal/values.ts"
+import { type Held, identities, isReadable, values } from "./internal/values.ts"
 import type { State } from "./state.ts"
 import * as state from "./state.ts"
 
@@ -173,7 +179,7 @@ export type Replica = typeof Replica.Type
  * @since 0.1.0
  */
 export interface Writer extends Replica {
-  /** The time of the write, according to a hybrid logical clock. Only an `LWWRegister` uses this time. */
+  /** The time of the write, according to a hybrid logical clock. An `LWWRegister` orders concurrent writes by it. */
   readonly time: Time
 }
 
@@ -222,6 +228,7 @@ export interface Crdt<S, A> {
   /** The state of a new replica. */
   readonly empty: State<S>
 
+  /** Returns the value of a state. Do not change the result, because it contains the objects of the state. */
   readonly value: (state: State<S>) => A
 
   /**
@@ -622,7 +629,7 @@ export const MVRegister = <S extends Schema.Codec<unknown, unknown>>(value: S): 
   })
   return {
     ...crdt,
-    set: (current, writer, value) => attempt(() => register.write(current, writer, { value, text: held.text(value) }))
+    set: (current, writer, value) => attempt(() => register.write(current, writer, held.copy(value)))
   }
 }
 
@@ -643,8 +650,8 @@ export interface Timed<A> extends Held<A>, Time {}
  */
 export interface LWWRegister<A> extends Crdt<DotFun<Timed<A>>, Option.Option<A>> {
   /**
-   * Returns the delta that writes a value. The delta is empty if the register has a value with a later time. Fails if
-   * the schema rejects the value, or if the time is invalid.
+   * Returns the delta that replaces all values of this state, even those with a later time. Fails if the schema rejects
+   * the value, or if the time is invalid.
    */
   readonly set: (state: State<DotFun<Timed<A>>>, writer: Writer, value: A) => Delta<DotFun<Timed<A>>>
 
@@ -653,10 +660,10 @@ export interface LWWRegister<A> extends Crdt<DotFun<Timed<A>>, Option.Option<A>>
 }
 
 /**
- * Defines a last-writer-wins register: the write with the highest hybrid logical timestamp wins. The node name breaks
- * ties.
+ * Defines a last-writer-wins register. A write replaces all values that its replica has seen, whatever their times are.
+ * The time decides only between concurrent writes: the later one wins, and the node name breaks ties.
  *
- * **Example** (The later write wins)
+ * **Example** (The later of two concurrent writes wins)
  *
  * ```ts import.meta.vitest
  * import { LWWRegister } from "@effect-gossip/core/crdt/Crdt"
@@ -713,9 +720,7 @@ export const LWWRegister = <S extends Schema.Codec<unknown, unknown>>(value: S):
       attempt(() => {
         const { counter, millis } = writer.time
         if (!isTime(writer.time)) throw invalidArgument(`${millis} and ${counter} are not a valid time`)
-        const written = { millis, counter, value, text: held.text(value) }
-        const isLate = current.store.some(({ payload }) => compareTimes(payload, written) > 0)
-        return isLate ? crdt.empty : register.write(current, writer, written)
+        return register.write(current, writer, { millis, counter, ...held.copy(value) })
       }),
     timestamp: ({ store }) =>
       Option.map(latest(store), ({ dot, payload: { counter, millis } }) => ({ millis, counter, node: dot.node }))
@@ -738,11 +743,8 @@ const latest = <A>(store: DotFun<Timed<A>>): Option.Option<Entry<Timed<A>>> =>
 // collections
 // -----------------------------------------------------------------------------
 
-/** Returns the data under a key. Returns undefined for a key that the schema rejects. */
-const find = <K, S>(keys: Identities<K>, store: DotMap<K, S>, key: K) => {
-  const text = keys.textOrNone(key)
-  return text === undefined ? undefined : store.get(text)
-}
+/** Returns the data under an encoded key. `text` is undefined for a key that has no encoding. */
+const find = <K, S>(store: DotMap<K, S>, text: string | undefined) => text === undefined ? undefined : store.get(text)
 
 /**
  * A set in which an add wins over a concurrent remove (Bieniusa et al. 2012). The value of the set is the list of its
@@ -758,7 +760,10 @@ export interface ORSet<A> extends Crdt<DotMap<A, DotSet>, ReadonlyArray<A>> {
    */
   readonly add: (state: State<DotMap<A, DotSet>>, writer: Replica, element: A) => Delta<DotMap<A, DotSet>>
 
-  /** Returns the delta that removes an element. The delta is empty if the set does not have the element. */
+  /**
+   * Returns the delta that removes an element. The delta is empty if the set does not have the element. This function
+   * also removes an element that an older release has added, and that fails a new check of the schema.
+   */
   readonly remove: (state: State<DotMap<A, DotSet>>, element: A) => State<DotMap<A, DotSet>>
 
   readonly has: (state: State<DotMap<A, DotSet>>, element: A) => boolean
@@ -807,17 +812,18 @@ export const ORSet = <S extends Schema.Codec<unknown, unknown>>(element: S): ORS
     ...crdt,
     add: ({ context, store }, writer, element) =>
       attempt(() => {
-        const text = elements.checkedText(element)
+        const { text, value: key } = elements.copy(element)
         const dot = state.nextDot(context, writer)
         // the new dot replaces the dots of earlier adds
         const before = store.get(text)?.store ?? []
         return {
-          store: new Map([[text, { key: element, store: [{ dot, payload: null }] }]]),
+          store: new Map([[text, { key, store: [{ dot, payload: null }] }]]),
           context: causalContext.of([...before.map(({ dot }) => dot), dot])
         }
       }),
-    remove: ({ store }, element) => state.removal(dotSet, find(elements, store, element)?.store ?? [], crdt.empty),
-    has: ({ store }, element) => find(elements, store, element) !== undefined
+    remove: ({ store }, element) =>
+      state.removal(dotSet, find(store, elements.lenientTextOrNone(element))?.store ?? [], crdt.empty),
+    has: ({ store }, element) => find(store, elements.textOrNone(element)) !== undefined
   }
 }
 
@@ -841,11 +847,15 @@ export interface ORMap<K, S, A> extends Crdt<DotMap<K, S>, ReadonlyArray<readonl
     mutate: (value: State<S>) => State<S> | Delta<S>
   ) => Delta<DotMap<K, S>>
 
-  /** Returns the delta that removes a key. The delta is empty if the map does not have the key. */
+  /**
+   * Returns the delta that removes a key. The delta is empty if the map does not have the key. This function also
+   * removes a key that an older release has added, and that fails a new check of the schema.
+   */
   readonly remove: (state: State<DotMap<K, S>>, key: K) => State<DotMap<K, S>>
 
   readonly has: (state: State<DotMap<K, S>>, key: K) => boolean
 
+  /** Returns the value under a key. Do not change the result, because it contains the objects of the state. */
   readonly get: (state: State<DotMap<K, S>>, key: K) => Option.Option<A>
 
   /** Returns the state of the value under a key, which is empty for a missing key. Use this state only for reading. */
@@ -900,13 +910,14 @@ export const ORMap = <K extends Schema.Codec<unknown, unknown>, S, A>(options: {
       }),
     numbers: [6, ...kind.numbers]
   })
-  const storeOf = ({ store }: State<DotMap<Key, S>>, key: Key): S => find(keys, store, key)?.store ?? kind.store.bottom
+  const storeOf = ({ store }: State<DotMap<Key, S>>, text: string | undefined): S =>
+    find(store, text)?.store ?? kind.store.bottom
   return {
     ...crdt,
     update: (current, key, mutate) =>
       attempt(() => {
-        const text = keys.checkedText(key)
-        const child = current.store.get(text)?.store ?? kind.store.bottom
+        const { text, value: copiedKey } = keys.copy(key)
+        const child = storeOf(current, text)
         const { context: seen, store } = stateOf(mutate({ store: child, context: current.context }))
         // Include only the dots of this key and the new dots. Otherwise the delta would remove all other keys if
         // `mutate` returns a complete state instead of a delta.
@@ -918,12 +929,13 @@ export const ORMap = <K extends Schema.Codec<unknown, unknown>, S, A>(options: {
           causalContext.subtract(seen, current.context)
         )
         if (context.nodes.size === 0) return crdt.empty
-        return { store: kind.store.isBottom(store) ? crdt.empty.store : new Map([[text, { key, store }]]), context }
+        if (kind.store.isBottom(store)) return { store: crdt.empty.store, context }
+        return { store: new Map([[text, { key: copiedKey, store }]]), context }
       }),
-    remove: (current, key) => state.removal(kind.store, storeOf(current, key), crdt.empty),
-    has: ({ store }, key) => find(keys, store, key) !== undefined,
+    remove: (current, key) => state.removal(kind.store, storeOf(current, keys.lenientTextOrNone(key)), crdt.empty),
+    has: ({ store }, key) => find(store, keys.textOrNone(key)) !== undefined,
     get: ({ store }, key) =>
-      Option.map(Option.fromUndefinedOr(find(keys, store, key)), (child) => kind.value(child.store)),
-    child: (current, key) => ({ store: storeOf(current, key), context: current.context })
+      Option.map(Option.fromUndefinedOr(find(store, keys.textOrNone(key))), (child) => kind.value(child.store)),
+    child: (current, key) => ({ store: storeOf(current, keys.textOrNone(key)), context: current.context })
   }
 }

@@ -5,6 +5,7 @@
 import { encoder, toCodec } from "effect/encoding/SchemaBinary"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import type * as SchemaAST from "effect/SchemaAST"
 
 /**
  * Maximum length of a schema error message, in characters. Without a limit, the message could contain the whole
@@ -41,11 +42,14 @@ const attempt = <A>(run: () => Result.Result<A, string>): Result.Result<A, strin
   }
 }
 
-export const binary = <A>(schema: Schema.Codec<A, unknown, never, never>): Binary<A> => {
+export const binary = <A>(
+  schema: Schema.Codec<A, unknown, never, never>,
+  options?: SchemaAST.ParseOptions
+): Binary<A> => {
   const codec = toCodec(schema) as unknown as Schema.Codec<A, Uint8Array>
-  const encode = Schema.encodeResult(codec)
-  const decode = Schema.decodeUnknownResult(codec)
-  const writer = encoder(schema)
+  const encode = Schema.encodeResult(codec, options)
+  const decode = Schema.decodeUnknownResult(codec, options)
+  const writer = encoder(schema, options)
   // Copy the bytes, because they are a view of a larger buffer, which they would keep in memory.
   const encodeCopy = (value: A) =>
     attempt(() =>

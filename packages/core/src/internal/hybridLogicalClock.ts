@@ -9,19 +9,16 @@
  * - A clock never goes back. If the wall clock goes back or stands still, the counter grows. When the counter overflows
  *   after 65,536 events, the clock advances by one millisecond, even ahead of the wall clock.
  * - When a clock receives a later time, it moves forward to this time. A peer with a wrong clock could therefore move
- *   all clocks of the cluster. To prevent this, {@link receive} refuses times that are more than
- *   {@link defaultMaxClockSkew} ahead of the wall clock. The clock accepts such times later, when the wall clock has
- *   come close to them.
+ *   all clocks of the cluster. To prevent this, a node refuses times that are more than `maxClockSkew` ahead of its wall
+ *   clock. It accepts such times later, when the wall clock has come close to them.
  * - Suppose that a node loses its state, and its wall clock was set back. The node's old writes then win over its new
  *   ones, until it has received the old writes back from its peers.
+ *
+ * This module has the times and their rules. The clock of a node is in `replication/internal/clock/replicaClock.ts`.
  */
 import type * as Order from "effect/Order"
 import * as Schema from "effect/Schema"
 import { NodeId } from "./fields.ts"
-
-// -----------------------------------------------------------------------------
-// times
-// -----------------------------------------------------------------------------
 
 /** The highest Unix time in milliseconds: 2^48 - 1. */
 export const maxMillis = 0xffff_ffff_ffff
@@ -72,28 +69,4 @@ export const next = (last: Time, now: number): Time => {
   if (last.counter < maxCounter) return { millis: last.millis, counter: last.counter + 1 }
   if (last.millis === maxMillis) throw new RangeError("the hybrid logical clock has reached its maximum time")
   return { millis: last.millis + 1, counter: 0 }
-}
-
-// -----------------------------------------------------------------------------
-// clocks
-// -----------------------------------------------------------------------------
-
-/**
- * The default for how far a timestamp may be ahead of the wall clock: 1 minute. Clocks normally differ by a few seconds
- * at most, so the limit affects only clocks that are wrong. It also bounds how long a write from a fast clock can win
- * over later writes.
- */
-export const defaultMaxClockSkew = 60_000
-
-/** Creates a clock. The state of a clock is its last timestamp. */
-export const make = (node: string): Timestamp => ({ millis: 0, counter: 0, node })
-
-/** Advances the clock for a local event. The result is also the timestamp of that event. */
-export const send = (clock: Timestamp, now: number): Timestamp => ({ ...next(clock, now), node: clock.node })
-
-/** Returns the clock after it has received a timestamp. The clock ignores a timestamp that is too far ahead. */
-export const receive = (clock: Timestamp, timestamp: Timestamp, now: number): Timestamp => {
-  if (ahead(timestamp, now) > defaultMaxClockSkew) return clock
-  const latest = compareTimes(clock, timestamp) < 0 ? timestamp : clock
-  return { ...next(latest, now), node: clock.node }
 }

@@ -102,7 +102,7 @@ import { serviceId, type Slot } from "./internal/slot.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * An entry that a live member has published.
+ * An entry that a live member has published. Do not change its key or value, because all readers at a node share them.
  *
  * @category models
  * @since 0.1.0
@@ -195,6 +195,9 @@ export type OpenError =
 /**
  * A presence service. Reads use this node's local copy, and send no messages. At a new node they wait for
  * `awaitSynced`, and fail with its errors. Writes never wait.
+ *
+ * A write stores a copy of your key and value. But all readers at a node share the decoded entries, so do not change
+ * what you get from a read, a stream or a listener.
  *
  * The schemas of this node may reject entries written by another version of the application. `entries`, `of` and
  * `changes` leave out such entries, and `get` fails. The node logs and counts rejected entries.

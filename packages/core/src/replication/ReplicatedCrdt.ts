@@ -38,7 +38,6 @@
  *
  * @since 0.1.0
  */
-import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -52,7 +51,6 @@ import type * as Crdt from "../crdt/Crdt.ts"
 import { statesOf } from "../crdt/states.ts"
 import { ActionObserver, observed } from "../internal/actions.ts"
 import type { Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
-import * as HybridLogicalClock from "../internal/hybridLogicalClock.ts"
 import { Listeners } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "../internal/subscription.ts"
@@ -127,6 +125,9 @@ export interface WriteOptions {
 
 /**
  * A replicated data type as a service. Reads use this node's local copy, and send no messages.
+ *
+ * A write stores a copy of your value. But all readers at a node share the stored objects, so do not change what you
+ * get from `value`, `state`, `changes` or `listen`.
  *
  * @category models
  * @since 0.1.0
@@ -277,16 +278,10 @@ export const Service =
 /** The key under which the CRDT state is stored. The collection has no other entries. */
 const stateKey = new Uint8Array(0)
 
-/** The function that only an `LWWRegister` has. */
-interface WithTimestamp {
-  readonly timestamp: (state: unknown) => Option.Option<HybridLogicalClock.Timestamp>
-}
-
 const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt, ...options }: Options<C>) {
   type State = Crdt.StateOf<C>
   const node = yield* Kernel
   const { replica } = yield* Replication
-  const clock = yield* Clock.Clock
   const { maxValueSize, waitForSync } = yield* decode(CrdtOptions, options)
   const { store } = crdt.kind
   const subscriptions = new Subscriptions<"Changed">()
@@ -307,19 +302,6 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     },
     onRestart: () => subscriptions.publish("Changed")
   })
-
-  /** The time of the last write. */
-  let last = HybridLogicalClock.make("")
-  /** Returns a timestamp for a new write. It is later than the register's latest write known to this node. */
-  const nextTime = (state: State): HybridLogicalClock.Time => {
-    const now = clock.currentTimeMillisUnsafe()
-    const seen = "timestamp" in crdt ? (crdt as unknown as WithTimestamp).timestamp(state) : Option.none()
-    // Advance the clock past the latest write of the register. The exception is a timestamp that is too far in the
-    // future. The clock ignores it, so that write still wins over the new one.
-    if (Option.isSome(seen)) last = HybridLogicalClock.receive(last, seen.value, now)
-    last = HybridLogicalClock.send(last, now)
-    return last
-  }
 
   const currentState = (): State => (collection.read(stateKey)?.state as State | undefined) ?? crdt.empty
 
@@ -372,13 +354,13 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
       if (waitForSync) yield* collection.gate.awaitSynced
       let delta: State | undefined
       let problem: UnreadableState | CounterOverflow | undefined
-      const version = yield* collection.update(stateKey, (current, replica) => {
+      const version = yield* collection.update(stateKey, (current, writer) => {
         // This function runs again if the node was restarted during the update. The second run must return the same
         // delta. The first delta may have already reached other nodes, so a new delta would apply the update twice.
         if (delta !== undefined) return delta
         problem = undefined
         const state = (current as State | undefined) ?? crdt.empty
-        const result = mutator(state, { ...replica, time: nextTime(state) })
+        const result = mutator(state, writer)
         if (Result.isResult(result) && Result.isFailure(result) && result.failure.kind === "CounterOverflow") {
           problem = overflow
           return undefined

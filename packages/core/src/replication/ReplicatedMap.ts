@@ -59,9 +59,10 @@ import type * as Stream from "effect/Stream"
 import { Strategy } from "../broadcast/Strategy.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
 import { type Binary, binary, shorten } from "../internal/binary.ts"
-import { toText } from "../internal/bytes.ts"
+import { isSameBytes, toText } from "../internal/bytes.ts"
 import type { Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { KeyLocks } from "../internal/keyLocks.ts"
+import { lenientKeys } from "../internal/lenientKeys.ts"
 import { Listeners } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
@@ -162,6 +163,9 @@ export interface WriteOptions {
   /**
    * Whether the write may replace an entry that this version of the application cannot read. Default: false. If false,
    * such a write fails with `UnreadableEntry`, because another version of the application probably uses the entry.
+   *
+   * With this option, `delete` also accepts a key that fails a check of the schema, or that is no longer one of its
+   * literals. So you can delete an entry that an older version has written with a less strict schema for its keys.
    */
   readonly overwriteUnreadable?: boolean | undefined
 }
@@ -193,6 +197,9 @@ export type SetError =
 
 /**
  * A replicated map as a service. Reads use this node's local copy, and send no messages.
+ *
+ * The map stores only the encodings of keys and values, and each read decodes them again. So you may change an object
+ * that you have passed to the map, or have got from it.
  *
  * @category models
  * @since 0.1.0
@@ -255,6 +262,15 @@ export interface ReplicatedMap<K, V> {
    * function runs again if another write to the key arrives in the meantime. If two nodes update a key at the same
    * time, only the later update remains. Fails like `set` and `awaitSynced`. If the function throws, the exception
    * becomes a defect.
+   *
+   * **Details**
+   *
+   * An update that changes nothing writes nothing, and returns `None` in place of a version. So it cannot undo a
+   * concurrent write, and the entry expires at the same time as before. A value is unchanged if the schema gives it the
+   * same encoding. The function may change its argument in place.
+   *
+   * If the call itself gives a `timeToLive`, the node also writes an unchanged value. For example,
+   * `update(key, (value) => value, { timeToLive: "1 minute" })` renews an entry if it exists.
    */
   readonly update: (
     key: K,
@@ -414,6 +430,8 @@ interface MapParts<K, V> {
   readonly node: Kernel
   readonly settings: typeof MapOptions.Type
   readonly keys: Binary<K>
+  /** Also handles the keys that only an older, less strict schema has accepted. */
+  readonly formerKeys: Binary<K>
   readonly values: Binary<V>
   /** Lets only one write to each key run at a time. */
   readonly locks: KeyLocks
@@ -429,6 +447,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   const { replica } = yield* Replication
   const settings = yield* decode(MapOptions, options)
   const keys = binary(options.key)
+  const formerKeys = lenientKeys(options.key)
   const values = binary(options.value)
   const locks = new KeyLocks()
 
@@ -455,10 +474,20 @@ const make = Effect.fnUntraced(function*<K, V>(
       onLag: () => node.drop("ReplicaFeedLagged")
     })
 
-  const parts: MapParts<K, V> = { id, node, settings, keys, values, locks, collection }
+  const parts: MapParts<K, V> = { id, node, settings, keys, formerKeys, values, locks, collection }
   const reader = makeReader(parts)
   const { find, readAll, readEvents, valueOf } = reader
-  const { encodeKey, encodeValue, lifetimeOf, protect, restoreDropped, write, writeOne } = makeWriter(parts, reader)
+  const {
+    encodeFormerKey,
+    encodeKey,
+    encodeValue,
+    lifetimeOf,
+    prepareUpdate,
+    protect,
+    restoreDropped,
+    write,
+    writeOne
+  } = makeWriter(parts, reader)
 
   const synced = collection.gate.guards(settings.waitForSync)
   const changes = synced.stream(subscriptions.stream(changedKeys, (events) => Effect.succeed(readEvents(events))))
@@ -496,7 +525,8 @@ const make = Effect.fnUntraced(function*<K, V>(
       }
     ),
     delete: Effect.fnUntraced(function*(key: K, options?: WriteOptions) {
-      return yield* writeOne({ key: yield* encodeKey(key), value: undefined }, options)
+      const bytes = yield* options?.overwriteUnreadable === true ? encodeFormerKey(key) : encodeKey(key)
+      return yield* writeOne({ key: bytes, value: undefined }, options)
     }),
     update: Effect.fnUntraced(
       function*(
@@ -506,13 +536,7 @@ const make = Effect.fnUntraced(function*<K, V>(
       ) {
         const bytes = yield* encodeKey(key)
         const timeToLive = yield* lifetimeOf(options)
-        const prepare = Effect.fnUntraced(function*(): Effect.fn.Return<ReadonlyArray<Write>, SetError> {
-          const entry = find(bytes)
-          const value = f(yield* valueOf(entry))
-          const expects = entry?.version ?? "None"
-          if (Option.isSome(value)) return [{ key: bytes, value: yield* encodeValue(value.value), timeToLive, expects }]
-          return entry === undefined ? [] : [{ key: bytes, value: undefined, expects }]
-        })
+        const prepare = () => prepareUpdate(bytes, f, timeToLive, options?.timeToLive !== undefined)
         return Option.fromUndefinedOr(yield* synced.read(locks.hold(toText(bytes))(write(prepare))))
       }
     ),
@@ -547,17 +571,19 @@ const make = Effect.fnUntraced(function*<K, V>(
 // -----------------------------------------------------------------------------
 
 /** Returns the functions that find entries, decode them, and report those that cannot be read. */
-const makeReader = <K, V>({ collection, id, keys, node, values }: MapParts<K, V>) => {
+const makeReader = <K, V>({ collection, formerKeys, id, keys, node, values }: MapParts<K, V>) => {
   const find = (key: Uint8Array): Present | undefined => {
     const entry = collection.read(key)
     return entry?.value === undefined ? undefined : entry as Present
   }
 
-  const keyText = (key: Uint8Array): string =>
-    Result.match(keys.decode(key), {
-      onFailure: () => `the bytes ${shorten(Hex.encode(key), 64)}`,
-      onSuccess: (key) => shorten(Formatter.format(key), 100)
-    })
+  /** Describes a key for a message: as text if possible, and otherwise as bytes. */
+  const keyText = (bytes: Uint8Array): string => {
+    const key = Result.orElse(keys.decode(bytes), () => formerKeys.decode(bytes))
+    return Result.isSuccess(key)
+      ? shorten(Formatter.format(key.success), 100)
+      : `the bytes ${shorten(Hex.encode(bytes), 64)}`
+  }
   const unreadable = (key: Uint8Array, problem: string) => new UnreadableEntry({ map: id, key: keyText(key), problem })
 
   /** Maps the key of each unreadable entry to the version that has already been reported. */
@@ -635,16 +661,21 @@ const makeReader = <K, V>({ collection, id, keys, node, values }: MapParts<K, V>
 
 /** Returns the functions that encode writes, check them, and pass them to the collection. */
 const makeWriter = <K, V>(
-  { collection, id, keys, locks, settings, values }: MapParts<K, V>,
+  { collection, formerKeys, id, keys, locks, settings, values }: MapParts<K, V>,
   { find, valueOf }: ReturnType<typeof makeReader<K, V>>
 ) => {
-  // These two functions encode at once, so call them only within an effect. Views are enough, because the map keeps the
+  // These three functions encode at once, so call them only within an effect. Views are enough, because the map keeps the
   // bytes only until it has packed its next rumor.
   const encodeKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> => {
     const bytes = keys.encodeView(key)
     if (Result.isSuccess(bytes)) return Effect.succeed(bytes.success)
     return fail(new InvalidKey({ map: id, problem: bytes.failure }))
   }
+  const encodeFormerKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> =>
+    Effect.catchEager(
+      encodeKey(key),
+      (error) => Effect.fromResult(Result.mapError(formerKeys.encodeView(key), () => error))
+    )
   const encodeValue = (value: V): Effect.Effect<Uint8Array, ReplicationError<InvalidValue>> => {
     const bytes = values.encodeView(value)
     if (Result.isSuccess(bytes)) return Effect.succeed(bytes.success)
@@ -682,6 +713,34 @@ const makeWriter = <K, V>(
     return entry === undefined ? Effect.succeed(protectedWrite) : Effect.as(valueOf(entry), protectedWrite)
   }
 
+  /**
+   * Returns the write that an `update` must make, if any.
+   *
+   * @param isRenewal whether to write the value even if it is unchanged
+   */
+  const prepareUpdate = Effect.fnUntraced(function*(
+    key: Uint8Array,
+    f: (value: Option.Option<V>) => Option.Option<V>,
+    timeToLive: number | undefined,
+    isRenewal: boolean
+  ): Effect.fn.Return<ReadonlyArray<Write>, SetError> {
+    const entry = find(key)
+    const expects = entry?.version ?? "None"
+    const current = yield* valueOf(entry)
+    // Encode the current value now, because `f` may change it in place. The stored bytes cannot serve for the comparison
+    // below, because they may have fields of a newer release.
+    const before = Option.isSome(current) ? Result.getOrUndefined(values.encodeView(current.value)) : undefined
+    const result = f(current)
+    if (Option.isNone(result)) return entry === undefined ? [] : [{ key, value: undefined, expects }]
+
+    const after = yield* encodeValue(result.value)
+    const isUnchanged = entry !== undefined && before !== undefined && isSameBytes(before, after)
+    if (!isUnchanged) return [{ key, value: after, timeToLive, expects }]
+    // Write an unchanged value only on request, because its new timestamp wins over concurrent writes. Use the stored
+    // bytes, so that the fields of a newer release stay.
+    return isRenewal ? [{ key, value: entry.value, timeToLive, expects }] : []
+  })
+
   const writeOne = (one: Write, options: WriteOptions | undefined) => {
     const attempt: Effect.Effect<Version, WriteError | ReplicationError<UnreadableEntry>> = Effect.flatMap(
       Effect.suspend(() => Effect.flatMapEager(protect(one, options), (write) => collection.write([write]))),
@@ -706,5 +765,15 @@ const makeWriter = <K, V>(
     }
   })
 
-  return { encodeKey, encodeValue, lifetimeOf, write, protect, writeOne, restoreDropped }
+  return {
+    encodeKey,
+    encodeFormerKey,
+    encodeValue,
+    lifetimeOf,
+    write,
+    protect,
+    prepareUpdate,
+    writeOne,
+    restoreDropped
+  }
 }

@@ -222,7 +222,7 @@ export class UnreadableEntry extends Schema.TaggedError<UnreadableEntry>()("Unre
   problem: Schema.String
 }) {
   override get message() {
-    return `the schema of ${this.map} cannot read the entry of ${this.key}: ${this.problem}. Make the schema read old and new values, or replace the entry with overwriteUnreadable`
+    return `the schema of ${this.map} cannot read the entry of ${this.key}: ${this.problem}. Make the schema read old and new values, or replace or delete the entry with overwriteUnreadable`
   }
 }
 

@@ -181,6 +181,90 @@ describe("ReplicatedCrdt", () => {
       }))
   })
 
+  it("a write to a register in an ORMap replaces the value that its node has read, whatever the clocks show", () => {
+    const Leaders = ORMap({ key: Schema.String, value: Leader })
+    class Teams extends ReplicatedCrdt.Service<Teams>()("test/Teams", { crdt: Leaders }) {}
+    const elect = (leader: string) =>
+      Teams.use((teams) =>
+        teams.update((state, writer) => Leaders.update(state, "red", (old) => Leader.set(old, writer, leader)))
+      )
+    const read = Teams.use((teams) => teams.value)
+    Simulation.runUnsafe({ nodes: 2, layer: Teams.layer }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(Fault.clockJump("n1", "2 seconds"))
+        yield* sim.on("n1", elect("ann"))
+        yield* sim.advance("1 second")
+        assert.deepStrictEqual(yield* sim.on("n0", read), [["red", Option.some("ann")]])
+        yield* sim.on("n0", elect("bob"))
+        yield* sim.advance("1 second")
+        for (const name of sim.running()) {
+          assert.deepStrictEqual(yield* sim.on(name, read), [["red", Option.some("bob")]])
+        }
+      }))
+  })
+
+  it("the later of two concurrent writes to a register wins, even if the earlier writer's clock is an hour ahead", () => {
+    const elect = (leader: string) =>
+      Leads.use((leads) => leads.update((state, writer) => Leader.set(state, writer, leader)))
+    Simulation.runUnsafe({ nodes: 3, layer: Leads.layer }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(Fault.clockJump("n1", "1 hour"))
+        yield* sim.advance("10 seconds")
+        const partition = yield* sim.partition(["n1"])
+        yield* sim.on("n1", elect("ann"))
+        yield* sim.advance("1 second")
+        yield* sim.on("n0", elect("bob"))
+        yield* partition.heal
+        yield* sim.advance("10 seconds")
+        for (const name of sim.running()) {
+          assert.deepStrictEqual(yield* sim.on(name, Leads.use((leads) => leads.value)), Option.some("bob"))
+        }
+      }))
+  })
+
+  it("stores a copy of a value, without later changes and without fields outside the schema", () => {
+    const Owner = LWWRegister(Schema.Struct({ roles: Schema.Array(Schema.String) }))
+    class Owners extends ReplicatedCrdt.Service<Owners>()("test/Owners", { crdt: Owner }) {}
+    Simulation.runUnsafe({ nodes: 1, layer: Owners.layer }, (sim) =>
+      Effect.gen(function*() {
+        const owner = { roles: ["reader"], passwordHash: "secret" }
+        yield* sim.on("n0", Owners.use((owners) => owners.update((state, writer) => Owner.set(state, writer, owner))))
+        owner.roles.push("admin")
+        const stored = yield* sim.on("n0", Owners.use((owners) => owners.value))
+        assert.deepStrictEqual(Option.getOrThrow(stored), { roles: ["reader"] })
+      }))
+  })
+
+  it("an element or a key that fails a new check can be removed, but only with `overwriteUnreadable`", () => {
+    const release = (key: Schema.Codec<string>) => {
+      const set = ORSet(key)
+      return { set, map: ORMap({ key, value: set }) }
+    }
+    const older = release(Schema.String)
+    const { map, set } = release(Schema.String.check(Schema.isMaxLength(5)))
+    class Older extends ReplicatedCrdt.Service<Older>()("test/Words", { crdt: older.map }) {}
+    class Newer extends ReplicatedCrdt.Service<Newer>()("test/Words", { crdt: map }) {}
+    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        const scope = yield* Effect.scope
+        const writer = Context.get(yield* sim.on("n0", Layer.buildWithScope(Older.layer, scope)), Older)
+        const newer = Context.get(yield* sim.on("n1", Layer.buildWithScope(Newer.layer, scope)), Newer)
+        for (const [key, word] of [["short", "short"], ["short", "too long"], ["too long", "short"]] as const) {
+          yield* writer.update((state, by) => older.map.update(state, key, (words) => older.set.add(words, by, word)))
+        }
+        yield* sim.advance("2 seconds")
+        const removals: ReadonlyArray<ReplicatedCrdt.Mutator<typeof map>> = [
+          (state) => map.remove(state, "too long"),
+          (state) => map.update(state, "short", (words) => set.remove(words, "too long"))
+        ]
+        for (const removal of removals) {
+          assert.strictEqual((yield* Effect.flip(newer.update(removal))).reason._tag, "UnreadableState")
+          yield* newer.update(removal, { overwriteUnreadable: true })
+        }
+        assert.deepStrictEqual(yield* newer.value, [["short", ["short"]]])
+      }))
+  })
+
   it("an update writes nothing if the mutator changes nothing, and fails if the mutator throws", () => {
     Simulation.runUnsafe({ nodes: 1, layer: all }, (sim) =>
       Effect.gen(function*() {

@@ -613,7 +613,7 @@ describe("ReplicatedMap", () => {
           "tea",
           Option.map((text) => {
             seen.push(text)
-            return text
+            return `${text}!`
           })
         )
         assert.strictEqual(yield* reasonOf(update), "UnreadableEntry")

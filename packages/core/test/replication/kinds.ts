@@ -31,11 +31,6 @@ export type Meaning = Omit<Operation, "replica" | "index">
 export interface Choice {
   readonly what: number
   readonly where: number
-  /**
-   * The time of the write, for an `LWWRegister`. By default it is computed from `what` and `where`, so that many writes
-   * have equal or out-of-order timestamps.
-   */
-  readonly millis?: number
 }
 
 export interface Kind {
@@ -177,7 +172,8 @@ const mvRegister: Kind = {
 
 const Last = LWWRegister(Schema.String)
 
-const timeOf = ({ millis, what, where }: Choice) => ({ millis: millis ?? 1 + Math.floor(what / 3), counter: where })
+/** Returns the time of a write. There are only a few times, so that many writes have equal or out-of-order ones. */
+const timeOf = ({ what, where }: Choice) => ({ millis: 1 + Math.floor(what / 3), counter: where })
 
 interface LastWrite {
   readonly time: { readonly millis: number; readonly counter: number }
@@ -197,12 +193,10 @@ const lastWritten = (live: ReadonlyArray<Operation>): string | undefined => {
   return (sorted.at(-1)?.content as LastWrite | undefined)?.text
 }
 
+/** A write cancels all values that its writer has seen, even those with a later time. */
 const write = (live: ReadonlyArray<Operation>, place: string, choice: Choice) => {
-  const before = at(live, place)
   const content: LastWrite = { time: timeOf(choice), text: textOf(choice) }
-  return before.some((operation) => compareTime(operation.content as LastWrite, content) > 0)
-    ? undefined
-    : { place, content, cancels: new Set(before) }
+  return { place, content, cancels: new Set(at(live, place)) }
 }
 
 const lwwRegister: Kind = {

@@ -182,11 +182,8 @@ const laws = (kind: Kind) => {
         retired.deltas.push({ delta, operations: new Set() })
         retired.put(node, delta, [])
         kept.deltas.push({ delta: crdt.empty, operations: new Set() })
-        // Use increasing timestamps, because an out-of-order write cannot be compared with the writes of retired
-        // incarnations.
-        const inTime = { ...step, choice: { ...step.choice, millis: 100 + i } }
-        retired.step(inTime)
-        kept.step(inTime)
+        retired.step(step)
+        kept.step(step)
       })
       retired.states.push(crdt.merge(retired.everything, crdt.retire(retired.everything, 10)))
       assert.deepStrictEqual(crdt.value(retired.everything), crdt.value(kept.everything))

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import * as Clock from "../../src/internal/hybridLogicalClock.ts"
+import * as SchemaGetter from "effect/SchemaGetter"
 import { LWWRegister, MVRegister } from "./throwing.ts"
 
 const a = { node: "a", incarnation: 1 }
@@ -68,10 +68,25 @@ describe("LWWRegister", () => {
     assert.strictEqual(valueOf([later, atB, atA].reduce(register.merge)), "b again")
   })
 
-  it("ignores a write with an earlier time, and accepts one with the same time", () => {
-    const state = register.set(register.empty, { ...a, time: at(2) }, "two")
-    assert.strictEqual(register.set(state, { ...b, time: at(1, 9) }, "one"), register.empty)
-    assert.strictEqual(valueOf(register.merge(state, register.set(state, { ...a, time: at(2) }, "again"))), "again")
+  it("a write replaces the value that its writer has seen, even if that value has a later time", () => {
+    const seen = register.set(register.empty, { ...a, time: at(2) }, "seen")
+    const replacing = register.set(seen, { ...b, time: at(1) }, "replacing")
+    assert.strictEqual(valueOf(register.merge(seen, replacing)), "replacing")
+    assert.strictEqual(valueOf(register.merge(replacing, seen)), "replacing")
+  })
+
+  it("rejects a value that the schema can encode, but cannot decode again", () => {
+    const OneWay = Schema.String.pipe(
+      Schema.decodeTo(Schema.String, {
+        decode: SchemaGetter.transform(() => 5 as never),
+        encode: SchemaGetter.passthrough()
+      })
+    )
+    const oneWay = LWWRegister(OneWay)
+    assert.throws(
+      () => oneWay.set(oneWay.empty, { ...a, time: at(1) }, "x"),
+      /cannot decode the value that it has encoded/
+    )
   })
 
   it("keeps a value that one replica writes while another replica clears the register", () => {
@@ -83,18 +98,5 @@ describe("LWWRegister", () => {
     // clearing affects only writes that were seen: an earlier write that arrives afterwards becomes visible
     const lost = register.set(register.empty, { ...b, time: at(0) }, "lost")
     assert.strictEqual(valueOf(register.merge(cleared, lost)), "lost")
-  })
-
-  it("with timestamps from a hybrid logical clock, a replica can always overwrite a value that it has seen", () => {
-    // the wall clock of `b` is ten seconds behind that of `a`
-    let clockA = Clock.make("a")
-    let clockB = Clock.make("b")
-    clockA = Clock.send(clockA, 100_000)
-    const first = register.set(register.empty, { ...a, time: clockA }, "first")
-    const received = Clock.receive(clockB, Option.getOrThrow(register.timestamp(first)), 90_000)
-    clockB = Clock.send(received, 90_001)
-    const second = register.merge(first, register.set(first, { ...b, time: clockB }, "second"))
-    assert.strictEqual(valueOf(second), "second")
-    assert.strictEqual(valueOf(register.merge(second, first)), "second")
   })
 })

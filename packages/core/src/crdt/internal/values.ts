@@ -1,11 +1,15 @@
 /**
  * The application's values in a CRDT. A replica stores each value together with its original encoding, and compares,
  * sorts and sends only the encodings. This preserves fields that were added by a newer version of the application.
+ *
+ * The stored value is always decoded from the encoding, even at the replica that has written it. Otherwise that replica
+ * alone would see later changes of the caller's object, and the fields that the schema does not have.
  */
 import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
 import { type Binary, binary } from "../../internal/binary.ts"
 import { fromText, Malformed, toText } from "../../internal/bytes.ts"
+import { lenientKeys } from "../../internal/lenientKeys.ts"
 import { Unreadable } from "./codec.ts"
 import { invalidArgument } from "./crdtError.ts"
 import type { Keys } from "./dotStore.ts"
@@ -18,45 +22,53 @@ export interface Held<A> {
 
 export const isReadable = <A>(value: A | Unreadable): value is A => !(value instanceof Unreadable)
 
-export interface Values<A> extends Keys<A> {
-  /** Encodes a value. Throws `CrdtError` if the schema rejects it. */
-  readonly text: (value: A) => string
+/** A value that this replica is about to write: its encoding, and the copy that was decoded from this encoding. */
+export interface Copy<A> extends Held<A> {
+  readonly value: A
 }
 
-/**
- * Returns the binary codec of a schema. If the schema has no binary encoding, returns a codec that rejects all values.
- */
-const binaryOrNone = <A>(schema: Schema.Codec<A, unknown, never, never>): Binary<A> => {
+export interface Values<A> extends Keys<A> {
+  /** Encodes a value, and decodes it again. Throws `CrdtError` if the schema rejects the value. */
+  readonly copy: (value: A) => Copy<A>
+}
+
+/** Returns the given codec. If the schema has no binary encoding, returns a codec that rejects all values. */
+const orRejectAll = <A>(makeCodec: () => Binary<A>): Binary<A> => {
   try {
-    return binary(schema)
+    return makeCodec()
   } catch (error) {
     const problem = Result.fail(String(error))
     return { encode: () => problem, encodeView: () => problem, decode: () => problem }
   }
 }
 
-/** Returns the codec for values that may have several encodings. */
-export const values = <S extends Schema.Codec<unknown, unknown>>(schema: S): Values<S["Type"]> => {
-  const { decode, encode } = binaryOrNone<S["Type"]>(schema)
-  return {
-    text: (value) => {
-      const encoded = encode(value)
-      if (Result.isFailure(encoded)) throw invalidArgument(encoded.failure)
-      return toText(encoded.success)
-    },
-    read: (text) => {
-      const value = decode(fromText(text))
-      if (Result.isFailure(value)) throw new Malformed(`values of the schema: ${value.failure}`)
-      return value.success
+const valuesOf = <A>({ decode, encodeView }: Binary<A>): Values<A> => ({
+  copy: (value) => {
+    const encoded = encodeView(value)
+    if (Result.isFailure(encoded)) throw invalidArgument(encoded.failure)
+    const decoded = decode(encoded.success)
+    if (Result.isFailure(decoded)) {
+      throw invalidArgument(`the schema cannot decode the value that it has encoded: ${decoded.failure}`)
     }
+    return { value: decoded.success, text: toText(encoded.success) }
+  },
+  read: (text) => {
+    const value = decode(fromText(text))
+    if (Result.isFailure(value)) throw new Malformed(`values of the schema: ${value.failure}`)
+    return value.success
   }
-}
+})
 
+/** Returns the codec for values that may have several encodings. */
+export const values = <S extends Schema.Codec<unknown, unknown>>(schema: S): Values<S["Type"]> =>
+  valuesOf(orRejectAll(() => binary<S["Type"]>(schema)))
+
+/** The codec for keys and elements. Its `copy` also throws if the value does not always have the same encoding. */
 export interface Identities<A> extends Values<A> {
-  /** Like `text`, but also throws if the value does not always have the same encoding. */
-  readonly checkedText: (value: A) => string
-  /** Like `text`, but returns undefined if the schema rejects the value. */
+  /** Returns the encoding of a value, or undefined if the schema rejects the value. */
   readonly textOrNone: (value: A) => string | undefined
+  /** Like `textOrNone`, but also encodes a value that only an older, less strict schema has accepted. */
+  readonly lenientTextOrNone: (value: A) => string | undefined
 }
 
 /**
@@ -64,33 +76,28 @@ export interface Identities<A> extends Values<A> {
  * The schema must therefore always give equal values the same encoding.
  */
 export const identities = <S extends Schema.Codec<unknown, unknown>>(schema: S): Identities<S["Type"]> => {
-  const { read, text } = values(schema)
-  const readUnique = (encoded: string): S["Type"] => {
-    const value = read(encoded)
-    if (textOrNone(value) !== encoded) throw new Malformed("values in their only encoding")
-    return value
-  }
+  type A = S["Type"]
+  const codec = orRejectAll(() => binary<A>(schema))
+  const lenientCodec = orRejectAll(() => lenientKeys<A>(schema))
+  const { copy, read } = valuesOf(codec)
+  const textWith = ({ encodeView }: Binary<A>, value: A) => Result.getOrUndefined(Result.map(encodeView(value), toText))
   // Encoding can fail even for a value that was just decoded, because some schemas decode values that they cannot
   // encode.
-  const textOrNone = (value: S["Type"]): string | undefined => {
-    try {
-      return text(value)
-    } catch {
-      return undefined
-    }
-  }
+  const textOrNone = (value: A) => textWith(codec, value)
   return {
-    text,
     textOrNone,
-    checkedText: (value) => {
-      const encoded = text(value)
-      try {
-        readUnique(encoded)
-      } catch {
+    lenientTextOrNone: (value) => textOrNone(value) ?? textWith(lenientCodec, value),
+    copy: (value) => {
+      const copied = copy(value)
+      if (textOrNone(copied.value) !== copied.text) {
         throw invalidArgument("a key or an element needs a schema that encodes each value in exactly one way")
       }
-      return encoded
+      return copied
     },
-    read: readUnique
+    read: (text) => {
+      const value = read(text)
+      if (textOrNone(value) !== text) throw new Malformed("values in their only encoding")
+      return value
+    }
   }
 }

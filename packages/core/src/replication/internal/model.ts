@@ -4,6 +4,7 @@
  * A *collection* is a replicated map or CRDT. A *step* is the handling of one event by the state machine, such as a
  * message, a timer or a write.
  */
+import type { Writer } from "../../crdt/Crdt.ts"
 import type { States } from "../../crdt/states.ts"
 import type { Timestamp } from "../../internal/hybridLogicalClock.ts"
 import type { LaggingMember } from "../errors.ts"
@@ -159,10 +160,7 @@ export interface Write {
 }
 
 /** Returns the delta for the current state of a CRDT, or `undefined` for no change. */
-export type Mutate = (
-  state: unknown,
-  replica: { readonly node: string; readonly incarnation: number }
-) => unknown
+export type Mutate = (state: unknown, writer: Writer) => unknown
 
 /** The result of a write. */
 export type WriteResult =

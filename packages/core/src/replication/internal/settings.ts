@@ -4,7 +4,6 @@
  */
 import * as Schema from "effect/Schema"
 import * as AntiEntropy from "../../broadcast/AntiEntropy.ts"
-import { defaultMaxClockSkew } from "../../internal/hybridLogicalClock.ts"
 import { duration, integer, withDefault } from "../../internal/optionSchema.ts"
 
 const kibibyte = 1024
@@ -30,7 +29,7 @@ export const Options = Schema.Struct({
    * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's clock is off by
    * more than half of this limit, the node logs a warning and uses the other members' time instead. Default: 1 minute.
    */
-  maxClockSkew: duration(defaultMaxClockSkew, { minimum: "1 millis", maximum: "1 hour" }),
+  maxClockSkew: duration(60_000, { minimum: "1 millis", maximum: "1 hour" }),
   /**
    * Maximum time that a write is held back so that it can share a message with later writes, 0 to 1 s. The first write
    * after a pause does not wait. Default: 20 ms.

@@ -41,9 +41,14 @@ export class ReplicaClock {
     return atMillis(this.members.earliest + this.#node.now - millis)
   }
 
+  /** Returns the time that {@link tick} would return now, but leaves the clock unchanged. */
+  peek(): Time {
+    return next(this.last, this.now)
+  }
+
   /** Returns the time for a new write, which is later than all previous times. */
   tick(): Time {
-    this.last = next(this.last, this.now)
+    this.last = this.peek()
     return this.last
   }
 

@@ -67,7 +67,7 @@ export class CrdtState extends CollectionState {
     let delta: unknown
     let encoded: Uint8Array | undefined
     try {
-      delta = mutate(held?.state, { node, incarnation })
+      delta = mutate(held?.state, { node, incarnation, time: this.context.clock.peek() })
       if (delta === undefined) return { _tag: "Written", version: undefined }
       encoded = this.#states.encode(delta)
     } catch (cause) {
@@ -116,7 +116,10 @@ export class CrdtState extends CollectionState {
     if (this.replica.incarnation < incarnation) this.renew(incarnation)
   }
 
-  /** The states of a CRDT contain no times of writes, so there is nothing to correct. */
+  /**
+   * Corrects nothing. Only an `LWWRegister` stores the times of writes, and a wrong time cannot block it, because the
+   * next write replaces its value in any case.
+   */
   protected rewriteEntries(): Time {
     return zero
   }

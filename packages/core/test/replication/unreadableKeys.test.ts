@@ -1,0 +1,119 @@
+/** Tests of a map whose new release rejects a key that an older release has written. */
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
+import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
+
+type KeySchema = Schema.Codec<unknown, unknown>
+
+interface Change {
+  readonly title: string
+  readonly before: KeySchema
+  readonly after: KeySchema
+  /** A key that only the schema `before` accepts. */
+  readonly key: unknown
+  /** How the warning shows that key. */
+  readonly text: string
+}
+
+const Short = Schema.String.check(Schema.isMaxLength(5))
+
+const changes: ReadonlyArray<Change> = [
+  { title: "fails a new check", before: Schema.String, after: Short, key: "too long", text: `"too long"` },
+  {
+    title: "has a field that fails a new check",
+    before: Schema.Struct({ id: Schema.Int }),
+    after: Schema.Struct({ id: Schema.Int.check(Schema.isGreaterThan(0)) }),
+    key: { id: -1 },
+    text: `{"id":-1}`
+  },
+  {
+    title: "fails a new check after a transformation",
+    before: Schema.FiniteFromString,
+    after: Schema.FiniteFromString.check(Schema.isGreaterThan(0)),
+    key: -1,
+    text: "-1"
+  },
+  {
+    title: "is a literal that was removed",
+    before: Schema.Literals(["eu", "us", "asia"]),
+    after: Schema.Literals(["eu", "us"]),
+    key: "asia",
+    text: `"asia"`
+  },
+  {
+    title: "has parts that must now be literals",
+    before: Schema.Tuple([Schema.String, Schema.Struct({ port: Schema.Finite })]),
+    after: Schema.Tuple([
+      Schema.TemplateLiteral(["/", Schema.String]),
+      Schema.Struct({ port: Schema.Literal(443) })
+    ]),
+    key: ["home", { port: 80 }],
+    text: `["home",{"port":80}]`
+  }
+]
+
+interface Deploy {
+  readonly sim: Simulation.Simulation
+  readonly older: ReplicatedMap.ReplicatedMap<unknown, number>
+  readonly newer: ReplicatedMap.ReplicatedMap<unknown, number>
+  /** The warnings of both nodes. */
+  readonly log: ReadonlyArray<string>
+}
+
+/** Runs the older release on n0, and the newer one on n1. The older release writes the key, and the newer one reads. */
+const deploy = (
+  { after, before, key }: Pick<Change, "before" | "after" | "key">,
+  test: (deploy: Deploy) => Effect.Effect<void, Error, Scope.Scope>
+) => {
+  const log: Array<string> = []
+  const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+  Simulation.runUnsafe({ nodes: 2, parts: logger, minimumLogLevel: "Warn" }, (sim) =>
+    Effect.gen(function*() {
+      const scope = yield* Effect.scope
+      const open = (name: string, key: KeySchema) => {
+        class Routes extends ReplicatedMap.Service<Routes>()("test/Routes", { key, value: Schema.Int }) {}
+        return Effect.map(sim.on(name, Layer.buildWithScope(Routes.layer, scope)), Context.get(Routes))
+      }
+      const older = yield* open("n0", before)
+      const newer = yield* open("n1", after)
+      yield* older.set(key, 1)
+      yield* sim.advance("2 seconds")
+      assert.deepStrictEqual((yield* newer.entries).map(ReplicatedMap.isReadable), [false])
+      yield* sim.advance("1 second")
+      yield* test({ sim, older, newer, log })
+    }))
+}
+
+describe("an entry whose key", () => {
+  for (const change of changes) {
+    it(`${change.title} is named in the warning, and can be deleted with \`overwriteUnreadable\``, () => {
+      deploy(
+        change,
+        Effect.fnUntraced(function*({ log, newer, older, sim }) {
+          assert.include(log.join("\n"), `cannot read the entry of ${change.text}: `)
+          assert.strictEqual((yield* Effect.flip(newer.delete(change.key))).reason._tag, "InvalidKey")
+          yield* newer.delete(change.key, { overwriteUnreadable: true })
+          yield* sim.advance("1 second")
+          assert.deepStrictEqual([yield* older.entries, yield* newer.entries], [[], []])
+        })
+      )
+    })
+  }
+
+  it("has another type is shown as bytes, and its delete fails with `InvalidKey`", () => {
+    deploy(
+      { before: Schema.String, after: Schema.Boolean, key: "home" },
+      Effect.fnUntraced(function*({ log, newer }) {
+        assert.include(log.join("\n"), "cannot read the entry of the bytes ")
+        const error = yield* Effect.flip(newer.delete("home", { overwriteUnreadable: true }))
+        assert.strictEqual(error.reason._tag, "InvalidKey")
+      })
+    )
+  })
+})
