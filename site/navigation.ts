@@ -93,7 +93,7 @@ export const sections: ReadonlyArray<Section> = [
     link: "/guides#theory-and-internals",
     pages: {
       "docs/concepts.md": "From the textbook to the code",
-      "docs/epidemics.md": "Epidemics",
+      "docs/epidemics.md": "Choose how gossip spreads",
       "site/pages/playground.md": "Playground",
       "docs/growth.md": "Large clusters",
       "docs/write-a-protocol.md": "Write a protocol",

@@ -2,7 +2,7 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { pageOf, repository, sections } from "./navigation.ts"
-import { modules } from "./reference/modules.ts"
+import { modules, type PublicModule } from "./reference/modules.ts"
 
 export const root = path.dirname(import.meta.dirname)
 export const sourceFolder = path.join(root, "site/build/pages")
@@ -10,8 +10,25 @@ export const referenceFolder = path.join(root, "site/build/reference")
 
 export const documents = ["site/pages/index.md", ...sections.flatMap(({ pages }) => Object.keys(pages))]
 
+/**
+ * Returns the anchor of the export that the text of a link names, such as `#api-options` for "`Topic.Options`". If the
+ * text names no export, such as "`Topic`" or "the module", the result is empty, and the link leads to the top of the page.
+ */
+const anchorOfExport = (document: string, module: PublicModule, text: string): string => {
+  const qualified = new RegExp(`^\`${module.name}\\.(\\w+)\`$`).exec(text)?.[1]
+  // the package `promises` exports names instead of modules
+  const name = qualified ?? /^`(\w+)`$/.exec(text)?.[1]
+  if (name === undefined || text === `\`${module.name}\``) return ""
+
+  const page = fs.readFileSync(path.join(referenceFolder, `${module.name}.md`), "utf8")
+  const anchor = new RegExp(`<a id="([^"]+)"></a>\\s+### ${name}\\b`).exec(page)?.[1]
+  if (anchor !== undefined) return `#${anchor}`
+  if (qualified !== undefined) throw new Error(`${document} links to ${text}, but the API reference has no such export`)
+  return ""
+}
+
 /** Returns the target of a link: a page of the site, the reference of a public module, or else the repository. */
-const retarget = (document: string, link: string): string => {
+const retarget = (document: string, link: string, text: string): string => {
   if (/^(\w+:|#|\/)/.test(link)) return link
   const [, target = "", anchor = ""] = /^([^#]*)(.*)$/.exec(link)!
   const file = path.posix.join(path.posix.dirname(document), target)
@@ -19,15 +36,19 @@ const retarget = (document: string, link: string): string => {
   const relative = (page: string) => `./${path.posix.relative(path.posix.dirname(pageOf(document)), page)}`
   if (documents.includes(file) || file.startsWith("docs/images/")) return relative(pageOf(file)) + anchor
   const module = anchor === "" ? modules.find((module) => module.file === file) : undefined
-  return module === undefined ? `${repository}/blob/main/${file}${anchor}` : relative(`reference/${module.name}.md`)
+  if (module === undefined) return `${repository}/blob/main/${file}${anchor}`
+  return relative(`reference/${module.name}.md`) + anchorOfExport(document, module, text)
 }
 
-/** Matches code, which stays as it is, or else captures the target of a link or of a picture. */
-const codeOrLink = /^ *```[^]*?^ *```|`[^`\n]*`|(?<=\]\()([^)\s]+)|(?<= (?:src|srcset)=")([^"]+)/gm
+/** Matches code, which stays as it is, or else the target of a link or of a picture. It also captures a link's text. */
+const codeOrLink = /^ *```[^]*?^ *```|`[^`\n]*`|(?<=(`[\w.]+`)?\]\()([^)\s]+)|(?<= (?:src|srcset)=")([^"]+)/gm
 
 export const copyDocument = (document: string): void => {
   const text = fs.readFileSync(path.join(root, document), "utf8")
-    .replaceAll(codeOrLink, (match, link, picture) => link ?? picture ? retarget(document, match) : match)
+    .replaceAll(
+      codeOrLink,
+      (match, label, link, picture) => link ?? picture ? retarget(document, match, label ?? "") : match
+    )
     // the site shows the playground itself instead of its picture
     .replace(/^\[?!\[[^\]]*\]\(\S*images\/playground\.png\).*$/m, "<Playground />")
   const file = path.join(sourceFolder, pageOf(document))

@@ -57,6 +57,10 @@ describe("the files of the site", () => {
     assert.include(links.map(print), `concepts.html: http://site${base}reference/DirectMail`)
   })
 
+  it("link to the place of an export within the reference", () => {
+    assert.include(links.map(print), `details/topics.html: http://site${base}reference/Topic#api-options`)
+  })
+
   it("embed the playground in the explanation of epidemics", () => {
     assert.include(read("epidemics.html"), `<iframe src="${base}play/index.html"`)
   })

@@ -1,10 +1,10 @@
-/** Checks the commands of the lab that the README and `docs/concepts.md` recommend. It does not run the experiments. */
+/** Checks the commands of the lab that two pages recommend. It does not run the experiments. */
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as fs from "node:fs"
 import { runCommand } from "./support/runCommand.ts"
 
-for (const file of ["README.md", "docs/concepts.md"]) {
+for (const file of ["docs/growth.md", "docs/concepts.md"]) {
   it.live(`${file} uses only commands and flags that the lab has`, () =>
     Effect.gen(function*() {
       const text = fs.readFileSync(new URL(`../../${file}`, import.meta.url), "utf8")

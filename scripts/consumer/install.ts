@@ -15,7 +15,7 @@ export type Manager = keyof typeof managers
  * So the test can delete the originals between these two steps.
  */
 export const parse = (output: string) => {
-  const [promises, all] = Array.from(
+  const [all, promises] = Array.from(
     output.matchAll(/^(.+) && npm install (.+)$/gm),
     ([, copy, packages]) => ({ copy: copy!, packages: packages! })
   )

@@ -1,6 +1,6 @@
 /**
- * `pnpm tarballs`: packs the packages, and prints two commands. The first one installs only `@effect-gossip/promises`.
- * The one on the last line installs all packages.
+ * `pnpm tarballs`: packs the packages, and prints two commands. The first one installs the gossip library, and the
+ * packages that are built on it. The second one installs only `@effect-gossip/promises`.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
@@ -33,10 +33,10 @@ const program = Effect.gen(function*() {
   yield* Console.log("Run one of these commands in the folder of your project. It copies the tarballs into `vendor`.")
   yield* Console.log("Commit that folder, so that the project also installs on other machines.")
   yield* Console.log("If you use pnpm, replace `npm install` with `pnpm add`.\n")
-  yield* Console.log("For @effect-gossip/promises, which needs no knowledge of Effect:\n")
-  yield* Console.log(`${installCommand(Path.basename(file))}\n`)
-  yield* Console.log("For an application that is written with Effect:\n")
-  yield* Console.log(installCommand(`effect-gossip-*-${version}.tgz`, peers))
+  yield* Console.log("For the gossip library, in an application that is written with Effect:\n")
+  yield* Console.log(`${installCommand(`effect-gossip-*-${version}.tgz`, peers)}\n`)
+  yield* Console.log("For @effect-gossip/promises alone, which needs no knowledge of Effect:\n")
+  yield* Console.log(installCommand(Path.basename(file)))
 })
 
 program.pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

@@ -99,6 +99,33 @@ describe("the pages of folders", () => {
   }
 })
 
+describe("the guarantees of the reference pages", () => {
+  /** These pages describe tools and settings, or refer to the guarantees of the other pages. */
+  const withoutGuarantees = ["configuration.md", "metrics.md", "problems.md", "promises.md", "testing.md"]
+  const folder = path.join(root, "docs/reference")
+
+  for (const page of fs.readdirSync(folder).toSorted()) {
+    const text = fs.readFileSync(path.join(folder, page), "utf8")
+    // the section ends at the next heading of any level, so that exceptions can follow under their own headings
+    const section = /^## Guarantees\n([^]*?)^#/m.exec(`${text}#`)?.[1] ?? ""
+    if (section === "" && withoutGuarantees.includes(page)) continue
+
+    it(`${page} names a test for each guarantee`, () => {
+      const guarantees = section.split("\n- ").slice(1)
+      assert.isNotEmpty(guarantees)
+      assert.deepStrictEqual(guarantees.filter((guarantee) => !guarantee.includes("- Test: [")), [])
+    })
+
+    it(`${page} names only tests that exist, by their titles`, () => {
+      const exists = (title: string, file: string) =>
+        file.endsWith(".test.ts") && fs.readFileSync(path.join(folder, file), "utf8").includes(title)
+      const tests = Array.from(text.matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g))
+      const missing = tests.filter(([, title = "", file = ""]) => !exists(title, file))
+      assert.deepStrictEqual(missing.map(([line]) => line), [])
+    })
+  }
+})
+
 describe("docs/concepts.md", () => {
   const text = fs.readFileSync(path.join(root, "docs/concepts.md"), "utf8")
 
