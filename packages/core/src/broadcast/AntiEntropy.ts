@@ -33,8 +33,8 @@
  * - An empty copy of a map or a CRDT is filled in every mode.
  * - Give all nodes the same mode. For example, a node with `push` gets no repairs if all its peers use `pull`.
  * - Nodes disagree slightly about the age of a rumor, so a comparison can leave out a rumor whose age is within 0.5 s
- *   of `settling` or of the `retention`. So let the `retention` exceed `settling` by 1 s plus several intervals. For
- *   example, with the default `settling` and a `retention` of 2 s, `pull` repairs nothing.
+ *   of `settling` or of the `retention`. So let the `retention` exceed `settling` by 1 s plus several intervals. A node
+ *   refuses to start if its options leave no time for a single comparison, as with `pull` and a `retention` of 2 s.
  *
  * **Example** (Comparing less often)
  *
@@ -72,7 +72,7 @@ export const TopicOptions = Schema.Struct({
   mode: literals([...Mode.literals, "off"], "pushPull"),
   /**
    * Time between two comparisons, 10 ms to 1 h. Default: 1 s. The sum of `interval` and `settling` must not exceed the
-   * `retention` of `Broadcast.Options`.
+   * `retention` of `Broadcast.Options`. With `pull`, the `retention` must be up to 1 s longer than this sum.
    */
   interval,
   /**

@@ -10,6 +10,7 @@
  * - a rumor is `TooOld`, has a payload that does not match the hash in its id (`WrongHash`), has an unknown strategy
  *   (`UnknownStrategy`), or did not arrive after it was requested (`NoAnswer`);
  * - the node has reported missing batches of a topic as a gap: `MessagesMissed`;
+ * - a protocol has passed an invalid name to `publishInStep`: `InvalidTopic`;
  * - the schema rejects a payload: `InvalidPayload`;
  * - a message has caused a defect in a subscriber: `SubscriberDefect`.
  *

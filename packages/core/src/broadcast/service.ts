@@ -3,8 +3,10 @@ import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
 import { ReportDefect } from "../internal/defects.ts"
 import { monotonicMillis } from "../internal/monotonicTime.ts"
+import { decode } from "../internal/optionSchema.ts"
 import { Lifecycle } from "../lifecycle/Lifecycle.ts"
 import { Kernel, type KernelAttached, type KernelProtocol } from "../node/kernel.ts"
 import type { AnyMessage } from "../node/Protocol.ts"
@@ -17,6 +19,7 @@ import { fail, PayloadTooLarge, TopicTaken } from "./errors.ts"
 import type { Options } from "./internal/environment.ts"
 import { lifecycleHandoff } from "./internal/lifecycleHandoff.ts"
 import type { BroadcastMachine, OuterMachine } from "./internal/machine.ts"
+import { TopicName } from "./internal/messages.ts"
 import { Pacing } from "./internal/pacing.ts"
 import { empty, type SpreadReport } from "./internal/strategies/spreadReport.ts"
 import * as BroadcastMetrics from "./metrics.ts"
@@ -38,6 +41,10 @@ const builtInStrategies = Effect.orDie(
     Effect.succeed(AntiEntropy.only)
   ])
 )
+
+// Each rumor carries the name of its topic, so an invalid name would cause a defect when the node encodes the rumor.
+const isTopicName = Schema.is(TopicName)
+const TopicArgument = Schema.Struct({ topic: TopicName })
 
 const counters = [
   ["published", BroadcastMetrics.rumorsPublished],
@@ -132,7 +139,7 @@ export const make = Effect.fnUntraced(
     node.gauge(BroadcastMetrics.rumorsWanted, {}, () => machine().pendingRequests)
 
     const publish: Broadcast["Service"]["publish"] = (topic, payload) =>
-      Effect.suspend((): ReturnType<typeof publish> => {
+      Effect.flatMap(decode(TopicArgument, { topic }), (): ReturnType<typeof publish> => {
         const limit = machine().maxPayloadSize(topic)
         if (payload.length > limit) return fail(new PayloadTooLarge({ size: payload.length, limit }))
         return run<void>((machine, complete) => {
@@ -141,12 +148,18 @@ export const make = Effect.fnUntraced(
         })
       })
 
+    const publishInStep: Broadcast["Service"]["publishInStep"] = (topic, payload) => {
+      if (!isTopicName(topic)) return node.drop("InvalidTopic")
+      attached.tell(({ broadcast }) => broadcast.publish(topic, payload))
+    }
+
     const updateStrategies = Effect.ignore(run<void>((machine, complete) => {
       machine.updateTopics()
       complete()
     }))
 
     const subscribe = Effect.fnUntraced(function*(topic: string, subscription: Subscription) {
+      yield* decode(TopicArgument, { topic })
       yield* Effect.acquireRelease(
         Effect.suspend(() =>
           subscriptions.has(topic)
@@ -169,7 +182,7 @@ export const make = Effect.fnUntraced(
 
     const service = Broadcast.of({
       publish,
-      publishInStep: (topic, payload) => attached.tell(({ broadcast }) => broadcast.publish(topic, payload)),
+      publishInStep,
       subscribe,
       now,
       settings,

@@ -95,6 +95,25 @@ describe("Broadcast", () => {
       }))
   })
 
+  it.each(["two words", "", "x".repeat(129)])("refuses the invalid topic name %j, without a defect", (topic) => {
+    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+        const broadcast = yield* sim.on("n0", Broadcast.useSync((broadcast) => broadcast))
+        const payload = Uint8Array.of(1)
+        const ofPublish = yield* sim.on("n0", Effect.flip(broadcast.publish(topic, payload)))
+        assert.deepInclude(ofPublish.reason, { _tag: "InvalidOption", option: "topic" })
+        const ofSubscribe = yield* sim.on("n0", Effect.flip(broadcast.subscribe(topic, { onRumor: () => {} })))
+        assert.deepInclude(ofSubscribe.reason, { _tag: "InvalidOption", option: "topic" })
+
+        const publishInStep = () => broadcast.publishInStep(topic, payload)
+        yield* sim.on("n0", broadcast.subscribe("valid", { onRumor: publishInStep }))
+        yield* sim.on("n0", broadcast.publish("valid", payload))
+        yield* sim.advance("1 second")
+        assert.strictEqual(sim.count("n0", GossipMetrics.drops, { reason: "InvalidTopic" }), 1)
+      }))
+  })
+
   it("uses the provided strategy, or else direct mail with repair", () => {
     for (
       const [parts, name] of [
@@ -392,6 +411,7 @@ describe("the option broadcast", () => {
     Effect.gen(function*() {
       yield* start(defaults)
       yield* start({ retention: "1 second", antiEntropy: { mode: "off" } })
+      yield* start({ retention: "3 seconds", antiEntropy: { mode: "pull" } })
       for (
         const [options, option] of [
           [{ retention: "10 millis" }, "retention"],
@@ -405,6 +425,7 @@ describe("the option broadcast", () => {
           [{ antiEntropy: { settling: "2 hours" } }, "antiEntropy.settling"],
           // with these values, nodes would forget rumors before anti-entropy can compare them
           [{ retention: "1 second" }, "retention"],
+          [{ retention: 2999, antiEntropy: { mode: "pull" } }, "retention"],
           [{ antiEntropy: { interval: "1 minute" } }, "antiEntropy.interval"]
         ] as const
       ) {

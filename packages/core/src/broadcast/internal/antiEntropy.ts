@@ -27,6 +27,7 @@ import type * as Wire from "./messages.ts"
 import type { PendingRequests } from "./pull/pendingRequests.ts"
 import { Quota } from "./pull/quota.ts"
 import { Rounds } from "./rounds.ts"
+import { ageMargin, maxAgeDifference } from "./rumorClock.ts"
 import { idOf } from "./rumorStore.ts"
 import { antiEntropyOnly } from "./strategies/kinds.ts"
 import type { Counts } from "./strategies/spreadCounts.ts"
@@ -60,9 +61,6 @@ const maxExtraComparisons = 4
  * older than they are.
  */
 const maxClockRatio = 1.01
-
-/** Two nodes can disagree about the age of a rumor by up to this many milliseconds. */
-const maxAgeDifference = 500
 
 /**
  * Anti-entropy of recent rumors (Demers et al. 1987 §1.3): in each interval a node compares its rumors with those of
@@ -296,7 +294,7 @@ export class AntiEntropy {
    */
   #isWanted(id: number, maxAge: number): boolean {
     const { clock, options: { antiEntropy: { settling }, retention }, store } = this.#environment
-    const margin = Math.min(settling, maxAgeDifference)
+    const margin = ageMargin(settling)
     const age = clock.now - store.recent(id)!.localPublishTime
     return age >= settling + margin && age < retention - margin && age <= maxAge
   }

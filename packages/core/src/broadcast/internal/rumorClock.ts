@@ -31,3 +31,12 @@ export class RumorClock {
     this.#wallClockAt0 = wallClockAt0
   }
 }
+
+/** Two nodes can disagree about the age of a rumor by up to this many milliseconds. */
+export const maxAgeDifference = 500
+
+/**
+ * A node that answers a digest sends no rumor whose age is within this many milliseconds of `settling` or of the
+ * retention. `#isWanted` in `antiEntropy.ts` gives the reason.
+ */
+export const ageMargin = (settling: number): number => Math.min(settling, maxAgeDifference)

@@ -14,7 +14,7 @@ import {
 import * as Rumors from "../../broadcast/service.ts"
 import type { Strategy } from "../../broadcast/Strategy.ts"
 import { Reader } from "../../internal/bytes.ts"
-import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
+import type { Broken, Ended, GossipError, InvalidOption } from "../../internal/errors.ts"
 import { secretBytes } from "../../internal/secretBytes.ts"
 import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { Kernel } from "../../node/kernel.ts"
@@ -36,7 +36,7 @@ export interface Topics {
     topic: string,
     subscription: Subscription,
     strategy: Strategy | undefined
-  ) => Effect.Effect<void, BroadcastError<TopicTaken>, Scope.Scope>
+  ) => Effect.Effect<void, BroadcastError<TopicTaken> | GossipError<InvalidOption>, Scope.Scope>
 
   /** Lets the publishers continue. Run this effect when the back-pressure of a subscription has ended. */
   readonly resume: Effect.Effect<void>
