@@ -12,6 +12,13 @@ const reporters = (sim: Simulation.Simulation) =>
     (name) => Effect.map(sim.peek(name, document), (status) => summarize(status).includes("NameConflict worker"))
   )
 
+/** Returns the node that an observer lists under the name "worker". */
+const ownerAt = (sim: Simulation.Simulation, observer: string) =>
+  Effect.map(sim.members(observer), (members) => {
+    const worker = members.find(({ id }) => id === "worker")
+    return sim.nodes.find(({ address }) => address === worker?.address)?.name
+  })
+
 describe.each(Object.entries(protocols))("the problem NameConflict with %s", (_, parts) => {
   const withWorker = <E>(
     test: (sim: Simulation.Simulation, lines: ReadonlyArray<string>) => Effect.Effect<void, E, Scope.Scope>
@@ -40,6 +47,29 @@ describe.each(Object.entries(protocols))("the problem NameConflict with %s", (_,
       yield* sim.advance("1 minute")
       assert.isEmpty(yield* reporters(sim))
     })))
+
+  it("leaves the name with the first process, and lasts until the second process leaves", () =>
+    withWorker(Effect.fnUntraced(function*(sim) {
+      yield* sim.start("n4", { id: "worker" })
+      yield* sim.advance("40 seconds")
+      for (const observer of ["n0", "n1", "n2", "n3"]) assert.strictEqual(yield* ownerAt(sim, observer), "n2")
+      assert.sameMembers(yield* reporters(sim), [...sim.running()])
+      yield* sim.stop("n4")
+      yield* sim.advance("5 seconds")
+      assert.isEmpty(yield* reporters(sim))
+    })))
+
+  it("begins at a node that has joined through the second process", () =>
+    run(
+      { nodes: 4, start: false, parts, gossip: ({ name }) => ({ seeds: [name === "n3" ? "n2" : "n0"] }) },
+      Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+        yield* sim.start("n0")
+        for (const name of ["n1", "n2"]) yield* Effect.andThen(sim.start(name, { id: "worker" }), sim.advance(5000))
+        yield* sim.start("n3")
+        yield* sim.advance("1 minute")
+        assert.includeMembers(yield* reporters(sim), ["n0", "n3"])
+      })
+    ))
 
   it("ends at a node that is cut off from the majority", () =>
     withWorker(Effect.fnUntraced(function*(sim) {

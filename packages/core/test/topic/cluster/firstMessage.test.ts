@@ -12,6 +12,9 @@ class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
 
 const options = { nodes: 3, layer: News.layer }
 
+/** Limits that leave room for two messages of 1 kB. */
+const smallLimits = { maxRumors: { maxRumors: 2 }, maxBytes: { maxBytes: 2500, maxPayloadSize: 2000 } }
+
 /** Lets a new process publish before its join, and kills it after half a second. n2 must get the messages. */
 const runJob = Effect.fnUntraced(function*(sim: Simulation.Simulation<News>, payloads: ReadonlyArray<string>) {
   const messages = yield* sim.on("n2", News.use((news) => news.subscribe({ onGap: Effect.fail })))
@@ -41,4 +44,31 @@ describe("messages from before the join", () => {
       sim.inject(Fault.blockTcp(["n2"])),
       runJob(sim, Array.makeBy(400, (i) => `${i}`.padEnd(100)))
     ]))
+
+  /** Lets a new process publish five messages of 1 kB, and join after a delay. Returns what n2 gets. */
+  const joinAfter = Effect.fnUntraced(function*(sim: Simulation.Simulation<News>, delay: number) {
+    yield* start(sim)
+    const log: Array<string> = []
+    const onMessage = ({ payload }: Topic.Message<string>) => Effect.sync(() => log.push(payload.trim()))
+    const onGap = () => Effect.sync(() => log.push("gap"))
+    yield* sim.on("n2", News.use((news) => news.listen({ onMessage, onGap })))
+    yield* Effect.all([sim.advance("1 second"), sim.join("job"), sim.partition(["job"])])
+    for (const text of "12345") yield* sim.on("job", News.use((news) => news.publish(text.padEnd(1000))))
+    yield* Effect.all([sim.advance(delay), sim.heal, sim.advance("30 seconds")])
+    return log
+  })
+
+  for (const [limit, broadcast] of Object.entries(smallLimits)) {
+    it.simulation(
+      `lose the oldest ones beyond ${limit}, with a gap in their place`,
+      { ...options, gossip: { broadcast } },
+      (sim) => Effect.map(joinAfter(sim, 1000), (log) => assert.deepStrictEqual(log, ["gap", "4", "5"]))
+    )
+  }
+
+  it.simulation(
+    "become a gap if the node joins after the retention",
+    { ...options, gossip: { broadcast: { retention: "5 seconds" } } },
+    (sim) => Effect.map(joinAfter(sim, 6000), (log) => assert.deepStrictEqual(log, ["gap"]))
+  )
 })
