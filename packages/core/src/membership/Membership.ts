@@ -49,6 +49,10 @@ export {
  * Each node has its own list. The lists of all nodes agree after the updates have spread. Reading the list sends no
  * messages. The service and its streams survive a restart of the node after a defect.
  *
+ * **Gotchas**
+ *
+ * A node whose clock is wrong by more than a year cannot join. The log shows the times of both clocks.
+ *
  * @category services
  * @since 0.1.0
  */
@@ -115,7 +119,8 @@ export class Membership extends Context.Service<Membership, {
    * **Details**
    *
    * Fails with `MemberIsLive` for a live member, and with `UnknownMember` for an unknown name. If the member was
-   * already removed, the call succeeds. A removed member that returns becomes a member again.
+   * already removed, the call succeeds. A removed member that returns becomes a member again. If you call `forget`
+   * during a partition, the nodes on the other side learn of it after the partition has ended.
    */
   readonly forget: (
     id: string
@@ -139,7 +144,10 @@ export class Membership extends Context.Service<Membership, {
    */
   readonly probe: (id: string) => Effect.Effect<boolean, MembershipError<UnknownMember> | GossipError<Ended | Broken>>
 
-  /** Waits until at least `count` members are alive, this node included. */
+  /**
+   * Waits until at least `count` members have the status `Alive`, this node included. Unlike `isLive`, this function
+   * does not count suspects.
+   */
   readonly awaitMembers: (count: number) => Effect.Effect<void, GossipError<Ended>>
 
   /**

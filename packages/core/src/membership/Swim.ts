@@ -19,7 +19,10 @@
  *   memberlist does not compare tables in this way.
  * - Each node keeps a connection to two members. Such a member is declared dead without a suspicion timeout if its
  *   connection closes, its port refuses a new connection, and it answers no probes. SWIM and memberlist do not have
- *   this rule.
+ *   this rule. A running member is declared dead in this way only if it also loses its own outgoing connection at the
+ *   same moment. It then refutes its death.
+ * - A process that lacks CPU time answers too late, but keeps sending its own messages. So a node does not declare a
+ *   suspect dead while these messages still arrive, until the longest suspicion timeout has passed.
  * - Nodes regularly try to reach dead members and absent seeds, so that partitions heal.
  * - A node detects that its process was paused. After a pause, the node gives other members more time to answer.
  *

@@ -111,9 +111,12 @@ export interface Channel<A> {
    * is about to lose messages of this topic, but for at most 4 s. After that, the slow member gets a gap.
    * If concurrent calls have queued 64 MB (`maxQueuedBytes` of `Broadcast.Options`), it fails with `PublishQueueFull`.
    *
-   * Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
-   * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`. The message
-   * carries the context of that span, which adds 26 bytes.
+   * Fails with `InvalidPayload` if the schema rejects the value, and with `PayloadTooLarge` if the message exceeds
+   * `maxPayloadSize`. A call can fail with `Broken` if the node has had a defect, and later calls can succeed. All calls
+   * fail with `Stopped` after the node has stopped, and with `GaveUp` after it has ended because of too many defects.
+   *
+   * With a tracer and within a sampled trace, the effect has the span `Topic.publish`. The message carries the context
+   * of that span, which adds 26 bytes.
    */
   readonly publish: (
     payload: A
@@ -135,9 +138,10 @@ export interface Channel<A> {
    * the next message. It does not call the handler again, so use `Effect.retry` inside a handler that must succeed. The
    * listeners of a topic log at most 10 failures and 10 gaps per minute.
    *
-   * Closing the scope interrupts a running handler. A handler may also close the scope itself, and then runs to its end.
-   * The listener continues after a restart of the node. It ends when the node stops, and logs an error if the node gives
-   * up. `onMessage` continues the trace of the publisher, as with {@link traced}.
+   * Closing the scope interrupts a running handler. A handler may also close the scope itself, or from a fiber that it
+   * has forked, and then runs to its end. The listener continues after a restart of the node. It ends when the node
+   * stops, and logs an error if the node gives up. `onMessage` continues the trace of the publisher, as with
+   * {@link traced}.
    */
   readonly listen: <E = never, R = never, E2 = never, R2 = never>(
     handlers: Handlers<A, E, R, E2, R2>
