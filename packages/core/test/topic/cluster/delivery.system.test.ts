@@ -66,3 +66,23 @@ for (const [strategy, parts, mode] of setups) {
     )
   })
 }
+
+it.simulation(
+  "a publisher that stops hands its message to one member of each zone",
+  {
+    nodes: ["n0", "n1", "far"],
+    layer: News.layer,
+    // Nothing else spreads the message: the strategy sends nothing, and anti-entropy is off.
+    parts: AntiEntropy.layerOnly,
+    gossip: ({ name }) => ({ zone: name === "far" ? "west" : "east", broadcast: { antiEntropy: { mode: "off" } } })
+  },
+  (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim)
+      const logs = [yield* follow(sim, "n1"), yield* follow(sim, "far")]
+      yield* Effect.all([sim.advance(100), publish(sim, 1), sim.advance("1 second")])
+      assert.deepStrictEqual(logs, [[], []])
+      yield* Effect.andThen(sim.stop("n0"), sim.advance(100))
+      assert.deepStrictEqual(logs, [[1], [1]])
+    })
+)
