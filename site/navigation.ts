@@ -98,8 +98,6 @@ export const sections: ReadonlyArray<Section> = [
       "docs/growth.md": "Large clusters",
       "docs/write-a-protocol.md": "Write a protocol",
       "docs/architecture.md": "Architecture",
-      "docs/protocol.md": "Wire protocol",
-      "docs/messages.md": "Messages",
       "docs/effect-internals.md": "Details of Effect"
     }
   },

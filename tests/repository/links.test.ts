@@ -42,8 +42,10 @@ describe("documents", () => {
     exclude: (file) => /\b(node_modules|dist|build)\b/.test(file)
   })
 
-  const documents = fs.globSync(["{,examples/}*.md", "docs/**/*.md", "{examples,packages}/*/README.md"], { cwd: root })
-    .toSorted()
+  const documents = fs.globSync(
+    ["{,examples/}*.md", "docs/**/*.md", "{examples,packages}/*/README.md", "packages/core/spec/*.md"],
+    { cwd: root }
+  ).toSorted()
 
   for (const file of [...documents, ...folderPages]) {
     const text = withoutCode(fs.readFileSync(path.join(root, file), "utf8"))

@@ -1,4 +1,4 @@
-/** Generates `docs/messages.md` from the schemas. It throws for a type that `docs/protocol.md` does not describe. */
+/** Generates `spec/messages.md` from the schemas. It throws for a type that `spec/protocol.md` does not describe. */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as SchemaAST from "effect/SchemaAST"
@@ -54,7 +54,7 @@ const typeOf = (ast: SchemaAST.AST): string => {
   if (values.every(Number.isInteger)) return withBounds("integer", values.map(String))
   if (values.every((value) => typeof value === "string")) return withBounds("text", values)
   if (values.every((value) => typeof value === "boolean")) return withBounds("boolean", values.map(String))
-  throw new Error(`docs/protocol.md has no encoding for this ${ast._tag}: describe it there, and add it to typeOf`)
+  throw new Error(`spec/protocol.md has no encoding for this ${ast._tag}: describe it there, and add it to typeOf`)
 }
 
 const numberOf = ({ name, type }: SchemaAST.PropertySignature): number => {

@@ -1,7 +1,7 @@
 /**
- * The bytes of the section "Sealing" in `docs/protocol.md`. They do not come from this implementation: a second one
- * made them, with the Python packages `noiseprotocol` 0.3.1 and `cryptography`. So `--update` never
- * writes them, and a change needs a new version.
+ * The bytes of the section "Sealing" in `packages/core/spec/protocol.md`. They do not come from this
+ * implementation: a second one made them, with the Python packages `noiseprotocol` 0.3.1 and `cryptography`. So
+ * `--update` never writes them, and a change needs a new version.
  */
 import { Cipher } from "@effect-gossip/core/transport/Cipher"
 import { cipher } from "@effect-gossip/core/transport/PortableCipher"

@@ -1,5 +1,5 @@
 /**
- * Authenticates both ends of a TCP connection. See "TLS" in `docs/protocol.md`.
+ * Authenticates both ends of a TCP connection. See "TLS" in `packages/core/spec/protocol.md`.
  *
  * ```text
  * opener                                 acceptor

@@ -1,6 +1,7 @@
 /**
  * The handshake at the start of each connection, in which both ends tell each other their name and address. The opener
- * is the node that connects, and the acceptor is the other one. `docs/protocol.md` specifies the handshake.
+ * is the node that connects, and the acceptor is the other one. `packages/core/spec/protocol.md` specifies the
+ * handshake.
  *
  * ```text
  *  opener                  acceptor

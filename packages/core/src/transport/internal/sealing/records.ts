@@ -5,7 +5,7 @@
  * or key proofs. A key proof shows that its sender holds a certain cluster key, without revealing that key. When the
  * key of the handshake is removed, the connection can stay open if the proofs show that both sides share another key.
  *
- * See "Records" and "Key proofs" in `docs/protocol.md`.
+ * See "Records" and "Key proofs" in `packages/core/spec/protocol.md`.
  */
 import { timingSafeEqual } from "effect/crypto/Mac"
 import { ByteQueue } from "../../../internal/byteQueue.ts"

@@ -10,7 +10,7 @@
  *   confirmation: an empty encrypted message ->
  * ```
  *
- * `sealedSocket.ts` then carries the data. See "Sealed handshake" in `docs/protocol.md`.
+ * `sealedSocket.ts` then carries the data. See "Sealed handshake" in `packages/core/spec/protocol.md`.
  */
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"

@@ -1,6 +1,6 @@
 /**
  * Encrypts ("seals") and decrypts ("opens") datagrams, and detects replays. See "Sealed datagrams" in
- * `docs/protocol.md`.
+ * `packages/core/spec/protocol.md`.
  *
  * An encrypted datagram is called an envelope:
  *
