@@ -29,7 +29,7 @@ export class GossipError extends Error {
  * - `PayloadTooLarge`: a message has more than 1 MiB.
  * - `PublishQueueFull`: 64 MB of messages already wait to be published. Await your calls of `publish`.
  * - `EntryTooLarge`: a key in a map has more than 1 KiB, or a value has more than 256 KiB.
- * - `UnreadableEntry`: a map has a value that the schema of this process rejects.
+ * - `UnreadableEntry`: `get` or `entries` of a map has found a value that the schema of this process rejects.
  * - `NotSynced`: a map cannot be read, because this process has not been able to fetch its content.
  * - `NoLeaseStore`: a lock or a cron job needs a database, but none is configured.
  * - `LeaseStoreFailed`: the database for locks, cron jobs or discovery cannot be used.
@@ -37,7 +37,7 @@ export class GossipError extends Error {
  * - `Aborted`: the `signal` of the call has aborted. The `cause` of the error is the reason of the signal.
  * - `Stopped`: the node has been closed.
  * - `TimedOut`: a request of the socket.io adapter has not got all answers in time.
- * - `NotSettled`: in a simulation, a call still waits after the limit of virtual time.
+ * - `NotSettled`: in a simulation, a call or a condition still waits after the limit of virtual time.
  * - `Defect`: in a simulation, a listener or a job has thrown, and `cause` is its exception. Otherwise a bug in this
  *   library. Please report it.
  *

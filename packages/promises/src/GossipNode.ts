@@ -10,6 +10,9 @@ import type { StandardSchemaV1 } from "@standard-schema/spec"
 /**
  * The connection of this process to the cluster. Its methods fail with a `GossipError`.
  *
+ * Each call refuses an option that it does not know. For example, `map.set(key, value, { ttl: 1000 })` fails with
+ * `InvalidOption`, and the message names the known option `timeToLive`.
+ *
  * @category models
  * @since 0.1.0
  */
@@ -17,7 +20,10 @@ export interface GossipNode {
   /** The name of this process in the cluster. By default, each start of a process has a new name. */
   readonly name: string
 
-  /** Returns the processes that this node considers running, including itself, sorted by name. */
+  /**
+   * Returns the processes that this node considers running, including itself, sorted by name. The list includes
+   * processes that are only suspected of having failed.
+   */
   members(): Array<Member>
 
   /**
@@ -54,6 +60,7 @@ export interface GossipNode {
    * lose the lock if it cannot reach the database. The signal then aborts, and the call fails with `LeaseLost`. If the
    * node closes, the signal aborts too. If `work` still returns, the call returns its result. So work that stops early
    * must throw, for example with `signal.throwIfAborted()`. The call then fails with `Stopped`.
+   * An exception from before the abort reaches the caller unchanged.
    *
    * Calls in one process also wait for each other, so `work` must not take the same lock again. On several machines,
    * locks need the option `databaseUrl`, or `GOSSIP_LEASE_STORE=kubernetes`. If the node has no place to store its
@@ -66,8 +73,12 @@ export interface GossipNode {
   ): Promise<Result>
 
   /**
-   * Runs a job on a schedule, in one process of the cluster. Call this method in every process. The promise resolves
-   * as soon as the job is scheduled. It fails with `InvalidOption` or, as for {@link lock}, with `NoLeaseStore`.
+   * Runs a job on a schedule, in one process of the cluster. Call this method in every process.
+   *
+   * The promise resolves when the database has accepted the job. It fails with `InvalidOption` if an argument is wrong,
+   * or if the database has no room for a further job. As for {@link lock}, it can also fail with `NoLeaseStore`. If the
+   * database fails, or has not decided after 5 s, the promise resolves anyway, and a later refusal is logged as an
+   * error. But if the node has never reached its database, the call first waits until the database is back.
    *
    * The schedule has five fields, as in `0 3 * * *`, or six fields, of which the first gives the seconds.
    *
@@ -89,6 +100,12 @@ export interface GossipNode {
    * `leaveTimeout`. Between them, the node waits up to 5 s for unfinished calls of `publish`, `set` and `delete`.
    * Afterwards, the node does not keep the process alive. New subscriptions and the methods that return a promise then
    * fail with `Stopped`. You can call `close` several times.
+   *
+   * `close` ends all subscriptions before it waits for the jobs. So a job gets no more messages in that time, and
+   * `lock` and `cron` fail with `Stopped`. But the job can still publish, use maps and call `limit`.
+   *
+   * `close` does not wait for the promise of a listener that is still running. If PostgreSQL does not answer during the
+   * close, its driver can keep the process alive for up to 5 s after `close` has resolved.
    */
   close(): Promise<void>
 
@@ -286,19 +303,22 @@ export interface SetOptions {
 }
 
 /**
- * A change of a map.
+ * A change of a map. It has one of these values as its `kind`:
+ *
+ * - `Set`: the key now has this value.
+ * - `Deleted`: the key was deleted, or has expired.
+ * - `Unreadable`: the key has a value that the schema of this process rejects. Another version of your application has
+ *   probably written it.
+ * - `Lagged`: the listener has missed changes. Discard what you have built from earlier changes, because a `Set` for
+ *   each present entry follows.
  *
  * @category maps
  * @since 0.1.0
  */
 export type MapChange<Value> =
-  /** The key now has this value. */
   | { readonly kind: "Set"; readonly key: string; readonly value: Value }
-  /** The key was deleted, or has expired. */
   | { readonly kind: "Deleted"; readonly key: string }
-  /** The key has a value that the schema rejects. Another version of your application has probably written it. */
   | { readonly kind: "Unreadable"; readonly key: string; readonly problem: string }
-  /** The listener has missed changes. Discard your copy of the map, because a `Set` for each present entry follows. */
   | { readonly kind: "Lagged" }
 
 // -----------------------------------------------------------------------------
@@ -388,7 +408,10 @@ export interface CronRun extends Lease {
 export interface CronOptions {
   /** The time zone of the schedule, such as `Europe/Berlin`. Default: UTC. */
   readonly timeZone?: string | undefined
-  /** A run is skipped after its process has crashed or lost the lease this many times, 1 to 100. Default: 3. */
+  /**
+   * Protects against a run that crashes one process after another. The job skips a run after this number of attempts
+   * that have ended in a crash or a lost lease, 1 to 100. Default: 3.
+   */
   readonly maxAttempts?: number | undefined
 }
 

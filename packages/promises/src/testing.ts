@@ -76,8 +76,11 @@ export interface SimulateOptions<Names extends ReadonlyArray<string> = ReadonlyA
   readonly atMost?: number | undefined
   /**
    * Whether the test continues if a listener or a cron job throws or rejects, as a real node would. By default, the
-   * next call of the cluster fails with the code `Defect`. A `GossipError` never counts, and neither does the exception
-   * of a job whose signal has aborted. Default: false.
+   * next call of the cluster fails with the code `Defect`. That error names the node and the virtual time, and its
+   * `cause` is the original exception. Default: false.
+   *
+   * A `GossipError` never counts, and neither does the exception of a job whose signal has aborted. An exception in the
+   * work of a lock goes only to the caller of `lock`.
    */
   readonly allowDefects?: boolean | undefined
 }
@@ -130,7 +133,10 @@ export interface SimulatedCluster<Names extends ReadonlyArray<string> = Readonly
   /** Like `crash`, but as with `kill -9`: the machine closes the connections, so the others notice it sooner. */
   kill(node: NodeOrName): Promise<void>
 
-  /** Starts a further node, or starts a stopped node again. Resolves when the node is ready, as `join` does. */
+  /**
+   * Starts a further node, or starts a stopped node again. Resolves with the node when it is ready, as `join` does.
+   * Build a new copy of your application on that node.
+   */
   start(name: string): Promise<GossipNode>
 
   /** Ends the simulation and all its nodes. */

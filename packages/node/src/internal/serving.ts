@@ -1,4 +1,7 @@
-/** Serves the routes of `GossipHttp` on the local socket, and on a port if the settings have one. */
+/**
+ * Serves the routes of `GossipHttp` on the local socket, and on a port if the settings have one. The _local socket_ is
+ * the Unix socket (a named pipe on Windows) at which the command `effect-gossip` finds a node of the same machine.
+ */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
