@@ -20,7 +20,6 @@ export type NodeEvent =
     readonly node: string
     /** The address by which network events identify the node. */
     readonly address: Address
-    /** Numbers the processes of this node, beginning with 1. */
     readonly life: number
     /** The id in the cluster, if it differs from the name. */
     readonly id?: string | undefined
