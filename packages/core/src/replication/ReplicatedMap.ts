@@ -233,7 +233,7 @@ export interface ReplicatedMap<K, V> {
 
   /**
    * Sets several keys. All new values become visible at this node at the same time. A durable store writes either all
-   * of them or none. Returns the version of the last write.
+   * of them or none. Another node may see some of the keys before the rest. Returns the version of the last write.
    */
   readonly setAll: (
     entries: Iterable<readonly [key: K, value: V]>,
@@ -265,16 +265,20 @@ export interface ReplicatedMap<K, V> {
   /**
    * Entries that this node has dropped, because another member reported them as deleted. A node drops entries if it was
    * absent for a long time, and the tombstones of deleted keys were removed in the meantime. The node keeps dropped
-   * entries for the `retention` of `Replication.Options`, or until their keys are written again.
+   * entries for the `retention` of `Replication.Options`, or until their keys are written again. Waits for the first sync,
+   * as all reads do.
    */
-  readonly dropped: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>>
+  readonly dropped: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>, SyncError>
 
   /**
    * Restores all `dropped` entries on all nodes, and returns how many were restored. Use it if the entries were not
    * really deleted. A member can report a live key as deleted if it was cut off for longer than the `retention` of
-   * `Replication.Options`. Fails like `set` if the entries do not fit, or if the store fails.
+   * `Replication.Options`. Keys that were really deleted return too, so look at `dropped` first.
+   *
+   * Waits for the first sync, so that it does not replace a newer value of the cluster. Fails like `awaitSynced`, and like
+   * `set` if the entries do not fit, or if the store fails.
    */
-  readonly restoreDropped: Effect.Effect<number, WriteError>
+  readonly restoreDropped: Effect.Effect<number, WriteError | SyncError>
 
   /**
    * Starts with an event for each current entry, and continues with each change.
@@ -302,6 +306,8 @@ export interface ReplicatedMap<K, V> {
    * Waits until a write is stable, which means that every live member has it. Suspected members count as live. A write
    * cannot become stable while a live member has not opened the map. Fails with `NotStable` after the timeout. The
    * error names members that may lack the write. The write itself remains valid.
+   *
+   * A new node does not know the members yet, so no write is stable before the first sync, even with `waitForSync: false`.
    */
   readonly awaitStable: (
     version: Version,
@@ -469,8 +475,8 @@ const make = Effect.fnUntraced(function*<K, V>(
     get: (key) =>
       synced.read(Effect.suspend(() => Effect.flatMapEager(encodeKey(key), (bytes) => valueOf(find(bytes))))),
     entries: synced.read(readAll(collection.entries)),
-    dropped: readAll(collection.dropped),
-    restoreDropped,
+    dropped: synced.read(readAll(collection.dropped)),
+    restoreDropped: synced.read(restoreDropped),
     size: synced.read(Effect.sync(() => collection.size().keys)),
     // not traced, because a tracing span would take a quarter of the write's time
     set: Effect.fnUntraced(function*(key: K, value: V, options?: SetOptions) {

@@ -32,6 +32,37 @@ describe("the first sync", () => {
     })
   }
 
+  it("must be complete before a write is stable, because a new node knows no members", () =>
+    run(
+      { nodes: 2, layer },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.crash("n1")
+        yield* sim.partition(["n1"])
+        yield* sim.start("n1")
+        const version = yield* sim.on("n1", Carts.use((carts) => carts.set(0, "new")))
+        const awaitStable = Carts.use((carts) => carts.awaitStable(version, { timeout: "5 seconds" }))
+        assert.strictEqual((yield* sim.on("n1", Effect.flip(awaitStable))).reason._tag, "NotStable")
+      })
+    ))
+
+  it("delays `dropped`, because a node with an old disk drops its entries during the first sync", () =>
+    run(
+      {
+        nodes: 2,
+        layer: Layer.provide(layer, ReplicaStore.layerKeyValueStore()),
+        gossip: { replication: { retention: "10 seconds" } }
+      },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(1, 1))
+        yield* sim.advance("3 seconds")
+        yield* sim.stop("n1")
+        yield* sim.on("n0", Carts.use((carts) => carts.delete(0)))
+        yield* sim.advance("20 seconds")
+        yield* sim.start("n1")
+        assert.deepStrictEqual(yield* sim.on("n1", Carts.use((carts) => carts.dropped)), [[0, "x"]])
+      })
+    ))
+
   it("waits for entries that a node with a wrong clock refuses at first", () =>
     run(
       { nodes: 6, layer, link: { loss: 0.2 } },

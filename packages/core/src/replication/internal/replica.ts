@@ -437,7 +437,8 @@ const open = Effect.fn("Replica.open")(function*(parts: NodeParts, given: string
         // an update has no `expects`, so it is never outdated
         Effect.map((version) => version === "Outdated" ? undefined : version)
       ),
-    progress: (version) => watchProgress(parts, collection, version)
+    // Wait for the first sync, because a node that has not joined knows no members. It would find every write stable.
+    progress: (version) => Stream.unwrap(Effect.as(copy.gate.eventually, watchProgress(parts, collection, version)))
   } satisfies CollectionService
 })
 
