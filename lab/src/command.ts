@@ -11,7 +11,7 @@ export const command = Command.make("lab").pipe(
     `Experiments that run the production code in a simulation. The same seed gives the same result.
 
   Membership   trace, detection, loss, lifeguard, load: see docs/reference/membership.md
-  Replication  reconcile, growth: see docs/reference/replication.md and docs/growth.md
+  Replication  reconcile, growth: see docs/growth.md
   Security     attack: see docs/reference/security.md
   Epidemics    all other commands, which spread one rumor: see docs/epidemics.md
 

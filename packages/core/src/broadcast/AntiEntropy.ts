@@ -31,6 +31,8 @@
  * - With `pushPull`, a node without recent rumors starts no comparison of rumors, unless it uses {@link layerOnly}. This
  *   saves an idle node one datagram in each interval.
  * - An empty copy of a map or a CRDT is filled in every mode.
+ * - If a node has missed a delete whose tombstone has already been removed, the two nodes exchange the entries of that
+ *   map in both directions. Otherwise, that node would not learn of the delete.
  * - Give all nodes the same mode. For example, a node with `push` gets no repairs if all its peers use `pull`.
  * - Nodes disagree slightly about the age of a rumor, so a comparison can leave out a rumor whose age is within 0.5 s
  *   of `settling` or of the `retention`. So let the `retention` exceed `settling` by 1 s plus several intervals. For
@@ -102,10 +104,11 @@ export const ReplicaOptions = Schema.Struct({
   /**
    * The method that finds the differences if the checksums differ. A node also answers peers that use another method.
    *
-   * - `full`: the nodes compare all keys and versions, as in Demers et al.
-   * - `ranges`: the nodes compare hashes of ever smaller ranges of keys (Meyer 2023).
+   * - `full`: the nodes compare all keys and versions, as in Demers et al. Choose it only for small maps.
+   * - `ranges`: the nodes compare hashes of ever smaller ranges of keys (Meyer 2023). It needs the fewest round trips,
+   *   so choose it for links with a high latency.
    * - `rateless`, the default: one node sends coded symbols until the other can decode the differences (Yang et al.
-   *   2024).
+   *   2024). The amount of data depends on the number of differences, which suits most clusters.
    */
   comparison: literals(Comparison.literals, "rateless")
 })

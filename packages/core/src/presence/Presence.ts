@@ -51,6 +51,12 @@
  * immediately. During a partition, each side sees only the entries of its own members. Several nodes can publish the
  * same key, so presence is not a lock.
  *
+ * **Details**
+ *
+ * A service itself is cheap, so a node can have hundreds of them. While nothing changes, the node sends one small datagram
+ * every 5 s for all its services together. Presence repairs losses with this protocol of its own, which ignores the
+ * node's `PeerSelection` and the `mode` of anti-entropy.
+ *
  * @stability unstable
  * @since 0.1.0
  */

@@ -23,6 +23,16 @@ export const Options = Schema.Struct({
    * that have written to a map or CRDT. Nodes also keep dropped entries for this time: see
    * `ReplicatedMap.restoreDropped`. A longer time needs more memory, disk space and traffic. Use the same value at all
    * nodes. Default: 24 h.
+   *
+   * **Details**
+   *
+   * A _former writer_ is a process that has written and has since ended. The type of data decides when the nodes forget it:
+   *
+   * - A map forgets it after this time, but keeps the last 16 former writers. A map that has had deletes or expiries
+   *   keeps the last 2,048.
+   * - A counter, or an `ORMap` of counters, forgets it after two to five times this time, once there are 16 or more
+   *   former writers.
+   * - Any other CRDT forgets it only when the CRDT has fewer than 32 bytes of free space for each former writer.
    */
   retention: duration("1 day", { minimum: "1 second", maximum: "365 days" }),
   /**

@@ -43,6 +43,9 @@ export const CrdtOptions = Schema.Struct({
    * Maximum size of the encoded state, 1 KiB to 1 MiB. Default: 256 KiB. This size plus 5 KiB must be at most `maxChunk`
    * of `Replication.Options`, and at most `maxRequestSize` of the node. Otherwise the layer fails with
    * `CollectionRefused`.
+   *
+   * Concurrent writes can make the state larger than this size. A node still merges them up to twice this size, if the
+   * result fits into `maxChunk` and `maxRequestSize`. It then accepts only updates that make the state smaller.
    */
   maxValueSize: integer(256 * 1024, { minimum: 1024, maximum: maxStateSize })
 })
