@@ -70,19 +70,19 @@ for (const [strategy, parts, mode] of setups) {
 it.simulation(
   "a publisher that stops hands its message to one member of each zone",
   {
-    nodes: ["n0", "n1", "far"],
+    nodes: 5,
     layer: News.layer,
     // Nothing else spreads the message: the strategy sends nothing, and anti-entropy is off.
     parts: AntiEntropy.layerOnly,
-    gossip: ({ name }) => ({ zone: name === "far" ? "west" : "east", broadcast: { antiEntropy: { mode: "off" } } })
+    gossip: ({ name }) => ({ zone: `zone-of-${name}`, broadcast: { antiEntropy: { mode: "off" } } })
   },
   (sim) =>
     Effect.gen(function*() {
       yield* start(sim)
-      const logs = [yield* follow(sim, "n1"), yield* follow(sim, "far")]
+      const logs = yield* Effect.forEach(["n1", "n2", "n3", "n4"], (name) => follow(sim, name))
       yield* Effect.all([sim.advance(100), publish(sim, 1), sim.advance("1 second")])
-      assert.deepStrictEqual(logs, [[], []])
+      assert.isEmpty(logs.flat())
       yield* Effect.andThen(sim.stop("n0"), sim.advance(100))
-      assert.deepStrictEqual(logs, [[1], [1]])
+      assert.deepStrictEqual(logs, [[1], [1], [1], [1]])
     })
 )
