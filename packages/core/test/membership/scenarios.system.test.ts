@@ -125,6 +125,27 @@ describe("dead members that an operator forgets", () => {
   }
 })
 
+describe.each(Object.entries(protocols))("with %s", (_, parts) => {
+  it.simulation(
+    "all nodes declare a crashed and a cut-off node dead, and list the running one as alive when it is back",
+    { nodes: 5, parts },
+    (sim) =>
+      Effect.gen(function*() {
+        const allSee = (id: string, status: string) =>
+          Effect.map(
+            Effect.forEach(["n0", "n1", "n2"], (name) => sim.members(name)),
+            (lists) => lists.every((members) => members.some((member) => member.id === id && member.status === status))
+          )
+        const wait = { atMost: "3 minutes", every: "1 second" } as const
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+        yield* sim.advance("5 seconds")
+        yield* Effect.andThen(sim.crash("n4"), sim.until(allSee("n4", "Dead"), wait))
+        yield* Effect.andThen(sim.partition(["n3"]), sim.until(allSee("n3", "Dead"), wait))
+        yield* Effect.andThen(sim.heal, sim.until(allSee("n3", "Alive"), wait))
+      })
+  )
+})
+
 describe("a killed process that returns at another address", () => {
   for (const [title, parts] of Object.entries(protocols)) {
     it.simulation(
