@@ -35,7 +35,6 @@ export const sections: ReadonlyArray<Section> = [
       "docs/presence.md": "Show who is online",
       "docs/rate-limits.md": "Limit requests",
       "docs/caches.md": "Keep caches fresh",
-      "docs/services.md": "Share breakers and settings",
       "docs/leases.md": "Run a job once",
       "docs/rpc.md": "Call another process"
     }
@@ -75,7 +74,7 @@ export const sections: ReadonlyArray<Section> = [
       "docs/reference/topics.md": "Topics",
       "docs/reference/replication.md": "Maps and CRDTs",
       "docs/reference/presence.md": "Presence",
-      "docs/reference/services.md": "Rate limits, caches and other services",
+      "docs/reference/services.md": "Rate limits, caches and live queries",
       "docs/reference/leases.md": "Leases",
       "docs/reference/rpc.md": "Calls",
       "docs/reference/actors.md": "Durable actors",

@@ -3,9 +3,6 @@
  *
  * @since 0.1.0
  */
-export * as GossipCircuitBreaker from "./GossipCircuitBreaker.ts"
-export * as GossipConfigProvider from "./GossipConfigProvider.ts"
-export * as GossipKeyValueStore from "./GossipKeyValueStore.ts"
 export * as GossipPersistedCache from "./GossipPersistedCache.ts"
 export * as GossipPersistence from "./GossipPersistence.ts"
 export * as GossipRateLimiter from "./GossipRateLimiter.ts"

@@ -1,18 +1,18 @@
 import { Address, Gossip, MemoryTransport, Readiness, Swim } from "@effect-gossip/core"
 import * as Services from "@effect-gossip/services"
 import { assert, it } from "@effect/vitest"
-import { Config, Effect, Layer, Schema } from "effect"
-import { CircuitBreaker, Persistable, RateLimiter } from "effect/persistence"
+import { Effect, Layer, Schema } from "effect"
+import { Persistable, RateLimiter } from "effect/persistence"
 import { Reactivity } from "effect/reactivity"
 import { TestClock } from "effect/testing"
 
 class Page extends Persistable.Class()("Page", { primaryKey: () => "page", success: Schema.String }) {}
 
+const size = 300_000
+
 const node = (number: number) =>
   Layer.mergeAll(
     Layer.provide(RateLimiter.layer, Services.GossipRateLimiter.layerStore),
-    Services.GossipCircuitBreaker.layerStore,
-    Services.GossipConfigProvider.layer({ names: ["SIZE"] }),
     Services.GossipPersistence.layer,
     Services.GossipReactivity.layer
   ).pipe(
@@ -26,7 +26,6 @@ const node = (number: number) =>
 
 const work = Effect.gen(function*() {
   yield* (yield* Readiness.Readiness).await
-  const size = yield* Config.withDefault(Config.Int("SIZE"), 300_000)
   const cache = yield* Services.GossipPersistedCache.make((_: Page) => Effect.succeed("x".repeat(size)), {
     storeId: "pages",
     timeToLive: () => "1 hour"
@@ -34,7 +33,6 @@ const work = Effect.gen(function*() {
   assert.lengthOf(yield* cache.get(new Page()), size)
   for (let i = 0; i < 300; i++) yield* Effect.andThen(Reactivity.invalidate([i]), Effect.yieldNow)
   yield* cache.invalidate(new Page())
-  yield* (yield* CircuitBreaker.CircuitBreakerStore).admit("payments")
   return yield* (yield* RateLimiter.RateLimiter).consume({ key: "x", limit: 10, window: "1 hour" })
 })
 

@@ -43,10 +43,10 @@ const preview = (value: unknown, depth = 0): string => {
 
 /**
  * Matches the ids of the library's own collections and endpoints, whose actions the timeline omits. The library's
- * services that carry values of the application, such as `KeyValueStore`, are not matched, so the timeline shows their
+ * services that carry values of the application, such as `Persistence`, are not matched, so the timeline shows their
  * actions.
  */
-const internalId = /^@effect-gossip\/(?!services\/(?:KeyValueStore|Persistence|Invalidations|GossipConfigProvider)\b)/
+const internalId = /^@effect-gossip\/(?!services\/(?:Persistence|Invalidations)\b)/
 
 const isInternal = (action: Action | CustomAction): boolean =>
   "subject" in action && internalId.test(action.endpoint ?? action.subject)
