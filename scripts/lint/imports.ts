@@ -181,9 +181,7 @@ const checkFolders = (file: string, specifier: string): string | undefined => {
 /** An internal file that names one of these types runs in the steps of a node. Only `node/` itself drives them. */
 const stepTypes = new Set([
   "Machine",
-  "KernelMachine",
   "ProtocolContext",
-  "KernelContext",
   "DirectoryContext",
   "StrategyInstance",
   "Selector"
@@ -224,7 +222,7 @@ const plainValues = new Set([
 
 /** The types of such a module say nothing about the code behind them. */
 const isInterface = (file: string): boolean =>
-  isPublic(file) || /\/(errors|node\/(directory|kernel)|replication\/internal\/settings)\.ts$/.test(file)
+  isPublic(file) || /\/(errors|node\/directory|replication\/internal\/settings)\.ts$/.test(file)
 
 /**
  * Returns the chain of imports from `file` to a module that is not pure, or `undefined`. The type of an internal file
@@ -297,14 +295,14 @@ const pureStateMachines = {
   create: (context: Context) => {
     const file = fileOf(context)
     if (!file.startsWith(source)) return {}
-    const isKernel = folderOf(file) === "node/"
-    const isInternal = !isKernel && !isPublic(file) && !assembly.includes(file)
+    const isInNode = folderOf(file) === "node/"
+    const isInternal = !isInNode && !isPublic(file) && !assembly.includes(file)
     const imports = new Map<Node, Import>()
     let mustBePure = pureTag.test(context.sourceCode.text)
     return {
       ...visitImports((node, found) => imports.set(node, found)),
       Identifier: ({ name = "" }: Node) => void (mustBePure ||= isInternal && stepTypes.has(name)),
-      ObjectExpression: (node: Node) => void (mustBePure ||= !isKernel && isProtocol(node)),
+      ObjectExpression: (node: Node) => void (mustBePure ||= !isInNode && isProtocol(node)),
       "Program:exit": () => {
         const seen = new Set([file])
         for (const [node, next] of mustBePure ? imports : []) {

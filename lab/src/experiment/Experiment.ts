@@ -61,20 +61,20 @@
  */
 import type { Address } from "@effect-gossip/core/Address"
 import { InvalidOption } from "@effect-gossip/core/Gossip"
+import type * as Protocol from "@effect-gossip/core/node/Protocol"
 import type { LiveMembers, Peer, RandomSource, Sender, Timer } from "@effect-gossip/core/node/Protocol"
 import type * as Latency from "@effect-gossip/testkit/Latency"
 import type * as Random from "effect/Random"
 import * as Result from "effect/Result"
 import { decode, type Message } from "../../../packages/core/src/allMessages.ts"
 import { assemble, clusterHash, headerSize } from "../../../packages/core/src/node/internal/frame.ts"
-import type { KernelContext, KernelMachine } from "../../../packages/core/src/node/kernel.ts"
 import * as Latencies from "../../../packages/testkit/src/internal/network/latencies.ts"
 import * as SplitRandom from "../../../packages/testkit/src/internal/splitRandom.ts"
 import { Agenda } from "./agenda.ts"
 
 // all nodes of an experiment run the same protocol, so each state machine gets only its own kinds of messages
-type Machine = KernelMachine<any>
-type ProtocolContext = KernelContext<any>
+type Machine = Protocol.Machine<any>
+type ProtocolContext = Protocol.ProtocolContext<any>
 
 // -----------------------------------------------------------------------------
 // models

@@ -6,8 +6,8 @@ import * as Option from "effect/Option"
 import { ReportDefect } from "../internal/defects.ts"
 import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { Lifecycle } from "../lifecycle/Lifecycle.ts"
-import { Kernel, type KernelAttached, type KernelProtocol } from "../node/kernel.ts"
-import type { AnyMessage } from "../node/Protocol.ts"
+import { type Attached, LocalNode } from "../node/LocalNode.ts"
+import type { AnyMessage, Protocol } from "../node/Protocol.ts"
 import { Cipher } from "../transport/Cipher.ts"
 import * as AntiEntropy from "./AntiEntropy.ts"
 import { Broadcast, type Settings, type Subscription } from "./Broadcast.ts"
@@ -57,7 +57,7 @@ const gauges = [
 
 /** Returns a function that registers the metrics of a strategy. Further calls for the same strategy have no effect. */
 const strategyMetrics = (
-  node: Kernel,
+  node: LocalNode["Service"],
   reports: () => ReadonlyMap<string, SpreadReport>
 ): (strategy: string) => void => {
   const registered = new Set<string>()
@@ -80,9 +80,9 @@ const strategyMetrics = (
 export const make = Effect.fnUntraced(
   function*<In extends AnyMessage, M extends OuterMachine<In>>(
     settings: Settings,
-    makeProtocol: (options: Options, now: () => number) => KernelProtocol<In, M>
+    makeProtocol: (options: Options, now: () => number) => Protocol<In, M>
   ) {
-    const node = yield* Kernel
+    const node = yield* LocalNode
     const lifecycle = yield* Lifecycle
     const clock = yield* Clock.Clock
     const fork = Effect.runForkWith(yield* Effect.context<never>())
@@ -121,7 +121,7 @@ export const make = Effect.fnUntraced(
       onRumor: deliver,
       onStrategy: strategyMetrics(node, () => machine().reports())
     }
-    const attached: KernelAttached<M> = yield* node.attach(makeProtocol(options, now))
+    const attached: Attached<M> = yield* node.attach(makeProtocol(options, now))
 
     const run = <A>(action: (machine: BroadcastMachine, complete: (result: A) => void) => void) =>
       attached.run<A>(({ broadcast }, complete) => action(broadcast, complete))

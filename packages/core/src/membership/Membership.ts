@@ -11,7 +11,7 @@ import type * as Stream from "effect/Stream"
 import type { Address } from "../Address.ts"
 import type { Broken, Ended, GaveUp, GossipError } from "../internal/errors.ts"
 import type { DirectoryProtocol } from "../node/directory.ts"
-import type { Kernel } from "../node/kernel.ts"
+import type { LocalNode } from "../node/LocalNode.ts"
 import type {
   InvalidSeed,
   MemberIsLive,
@@ -191,7 +191,7 @@ export class Membership extends Context.Service<Membership, {
  */
 export interface ProtocolFactory {
   /** @internal */
-  (options: NodeOptions & Pick<Kernel, "failure">): DirectoryProtocol<Message, MembershipMachine>
+  (options: NodeOptions & Pick<LocalNode["Service"], "failure">): DirectoryProtocol<Message, MembershipMachine>
 }
 
 /**

@@ -68,6 +68,20 @@ export interface Connection {
   readonly close: (problem: string) => void
   /** Ends the connection, and discards all unsent bytes, so that they cannot arrive minutes later. */
   readonly reset: (problem: string) => void
+
+  /**
+   * Queues bytes without waiting. The caller must limit their number, for example with `whenWritable`.
+   *
+   * @internal
+   */
+  readonly writeUnsafe: (bytes: Uint8Array) => void
+  /**
+   * Runs `write` as soon as the connection has room, or has ended. If the effect is interrupted before that, `write`
+   * never runs. Writers run in the order of their arrival.
+   *
+   * @internal
+   */
+  readonly whenWritable: <E>(write: () => Effect.Effect<void, E>) => Effect.Effect<void, E>
 }
 
 /**

@@ -31,13 +31,15 @@
  */
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
+import type * as Metric from "effect/Metric"
 import type * as Scope from "effect/Scope"
 import type { Address } from "../Address.ts"
 import type { Broken, Ended, GossipError } from "../internal/errors.ts"
 import type { Connection, Handlers } from "./Connection.ts"
+import type { DirectoryHost } from "./directory.ts"
 import type { NodeError, PurposeTaken } from "./errors.ts"
 import type { AnyMessage, LiveMembers, Machine, Peer, Protocol } from "./Protocol.ts"
-import type { Warn } from "./Status.ts"
+import type { Diagnosis, Status, Warn } from "./Status.ts"
 
 /**
  * A protocol that a node runs.
@@ -64,15 +66,90 @@ export interface Attached<M> {
   readonly run: <A>(
     action: (machine: M, complete: (result: A) => void) => void
   ) => Effect.Effect<A, GossipError<Ended | Broken>>
+  /**
+   * Runs an action on the state machine right after the current step, so that the protocols of a node can call each
+   * other. Call it only within a step or a deferred action, and use `run` everywhere else. The action is lost while the
+   * protocol waits for a restart.
+   */
+  readonly tell: (action: (machine: M) => void) => void
+
+  /**
+   * Returns whether the protocol runs. It does not run between a defect and the restart, or after its end.
+   *
+   * @internal
+   */
+  readonly isRunning: () => boolean
 }
 
 /**
- * The node of this process.
+ * Options of `attach`.
  *
- * @category services
+ * @category models
  * @since 0.1.0
  */
-export class LocalNode extends Context.Service<LocalNode, {
+export interface AttachOptions<M> {
+  /**
+   * Called in a step after each restart, with the state machine that had the defect and its replacement. Use it to
+   * register the application's listeners with the new state machine.
+   */
+  readonly onRestart?: (before: M, now: M) => void
+}
+
+/**
+ * Options of `serve`.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface ServeOptions {
+  /** Maximum number of connections from one member. The node refuses further ones. Default: 256. */
+  readonly maxPerMember?: number
+  /**
+   * If the opener of a connection is not a live member, the node waits this many milliseconds for it to become one. The
+   * opener may have been declared dead by mistake, and may be refuting that. The whole handshake times out after 10 s.
+   * Default: 3000.
+   */
+  readonly memberTimeout?: number
+}
+
+/**
+ * The result of `queryNodeInfo`.
+ *
+ * - `Accepted`: a node of this cluster has answered. `announcements` has its values from `announce`, by name.
+ * - `Refused`: a node runs there, but refuses this one until the configuration of one of them changes. `cause` names
+ *   the setting that differs, and `problem` describes the difference.
+ * - `Absent`: the connection has failed, so probably no node runs at the address.
+ * - `TimedOut`: no answer has arrived. A node may still run at the address, behind a partition.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Answer =
+  | {
+    readonly _tag: "Accepted"
+    readonly address: Address
+    readonly id: string
+    readonly isReady: boolean
+    readonly announcements: ReadonlyMap<string, Uint8Array>
+  }
+  | {
+    readonly _tag: "Refused"
+    readonly address: Address
+    readonly isReady: boolean
+    readonly cause: "Key" | "Cluster" | "Protocol" | "Version"
+    readonly problem: string
+  }
+  | { readonly _tag: "Absent" }
+  | { readonly _tag: "TimedOut" }
+
+// This interface needs a name. The build does not remove hidden members from a type literal in an `extends` clause.
+/**
+ * The operations of the service {@link LocalNode}.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Operations {
   /** The name of the node. */
   readonly id: string
   /** The address that the node advertises. */
@@ -85,17 +162,19 @@ export class LocalNode extends Context.Service<LocalNode, {
    * has one of their tags.
    */
   readonly attach: <In extends AnyMessage, M extends Machine<In>>(
-    protocol: Protocol<In, M>
+    protocol: Protocol<In, M>,
+    options?: AttachOptions<NoInfer<M>>
   ) => Effect.Effect<Attached<M>, never, Scope.Scope>
 
   /**
    * Accepts the connections that live members open for a purpose, and closes them when the scope closes. A purpose has at
-   * most 256 characters. Begin it with a prefix of your own, such as `files/download`. A member can open 256
-   * connections for it.
+   * most 256 characters. Begin it with a prefix of your own, such as `files/download`. Fails with
+   * `PurposeTaken` if this node already serves the purpose.
    */
   readonly serve: (
     purpose: string,
-    accept: (connection: Connection) => Handlers
+    accept: (connection: Connection) => Handlers,
+    options?: ServeOptions
   ) => Effect.Effect<void, NodeError<PurposeTaken>, Scope.Scope>
 
   /**
@@ -108,10 +187,114 @@ export class LocalNode extends Context.Service<LocalNode, {
   readonly warn: Warn
 
   /**
-   * Never succeeds. Fails with `GaveUp` when `defectRetryPolicy` has ended for one of the library's protocols, and with
-   * `Stopped` when the node is closed.
+   * Reports a problem in the node's status, like `warn` with a diagnosis, but writes no log line. Use it if your layer
+   * writes its own log.
+   */
+  readonly reportProblem: (text: string, diagnosis: Diagnosis) => void
+
+  /** The service `Status` of this node, with which a protocol adds its own parts, events and problems to the status. */
+  readonly status: Status["Service"]
+
+  /**
+   * Registers a gauge with these attributes and the attribute `node`, until the node ends. `read` returns the current
+   * value. It runs for each export of the metrics, and must not throw.
+   */
+  readonly gauge: (
+    metric: Metric.Gauge<number>,
+    attributes: { readonly [name: string]: string },
+    read: () => number
+  ) => void
+
+  /**
+   * Registers a counter with these attributes and the attribute `node`, until the node ends. `read` returns the total so
+   * far, which must never decrease. It runs for each export of the metrics, and must not throw.
+   */
+  readonly counter: (
+    metric: Metric.Counter<number>,
+    attributes: { readonly [name: string]: string },
+    read: () => number
+  ) => void
+
+  /**
+   * Counts a dropped message in the metric `gossip_drops`. Use a constant as the `reason`, because the node keeps a
+   * counter for each reason as long as it runs. A state machine uses `drop` of its context instead.
+   */
+  readonly drop: (reason: string) => void
+
+  /**
+   * Adds an announcement until the scope closes: this node includes the result of `read` in each answer to another
+   * node's `queryNodeInfo`. That node can then learn something about the cluster before it joins. For example, leases
+   * announce their store, so that a node with another store refuses to start. For facts about members, use `Metadata`.
+   *
+   * An answer lacks the announcement if `read` returns `undefined`. If `read` throws or returns over 4096 bytes, the
+   * node also logs a warning. Dies if the name is taken or has over 64 characters, or if the node already has 16
+   * announcements. Without a cluster key or TLS, anyone can read announcements.
+   */
+  readonly announce: (name: string, read: () => Uint8Array | undefined) => Effect.Effect<void, never, Scope.Scope>
+
+  /**
+   * Asks the node at an address for its name, its readiness and its announcements. Returns within 12 s, and never fails.
+   * Neither node becomes a member of the other, so this also works before the node has joined.
+   *
+   * The answer `Accepted` is authenticated if the nodes use a cluster key or TLS. All other answers can be forged.
+   */
+  readonly queryNodeInfo: (address: Address) => Effect.Effect<Answer>
+
+  /**
+   * Never succeeds. Fails with `GaveUp` when `defectRetryPolicy` has ended for a protocol with `isEssential`, such as
+   * membership, and with `Stopped` when the node is closed.
    */
   readonly failure: Effect.Effect<never, GossipError<Ended>>
-}>()("@effect-gossip/core/node/LocalNode") {}
+
+  /**
+   * Like `connect`, for synchronous code. The caller must end the connection.
+   *
+   * @internal
+   */
+  readonly connectUnsafe: (member: Peer, purpose: string, handlers: Handlers) => Connection
+
+  /**
+   * Returns the milliseconds since the last message from a member, or `Infinity` if none has arrived.
+   *
+   * @internal
+   */
+  readonly timeSinceContact: (id: string) => number
+
+  /**
+   * The `maxDetectionTime` of the membership protocol. Returns 0 if the node has no such protocol.
+   *
+   * @internal
+   */
+  readonly maxDetectionTime: (nodes: number) => number
+
+  /**
+   * Waits until the transport has closed before the node, as it does in a simulated crash.
+   *
+   * @internal
+   */
+  readonly awaitTransportClosed: Effect.Effect<void>
+
+  /**
+   * Adds 1 to a counter of this node. Use only a fixed set of attributes.
+   *
+   * @internal
+   */
+  readonly count: (metric: Metric.Counter<number>, attributes: { readonly [name: string]: string }) => void
+
+  /**
+   * Only the membership protocol may use these operations.
+   *
+   * @internal
+   */
+  readonly directory: DirectoryHost
+}
+
+/**
+ * The node of this process.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class LocalNode extends Context.Service<LocalNode, Operations>()("@effect-gossip/core/node/LocalNode") {}
 
 export { NodeError, type NodeErrorReason, PurposeTaken, Unprotected } from "./errors.ts"

@@ -41,9 +41,9 @@
  * An exception in a state machine is a defect. The node logs it with the name of the protocol, and drops the unsent
  * messages and the timers of that protocol. It makes a new state machine after the delay of its `defectRetryPolicy`.
  * Until then, messages for the protocol are lost, and commands wait. All other protocols continue. When the policy has
- * ended, only this protocol ends.
+ * ended, only this protocol ends, unless it has `isEssential`.
  *
- * The node limits each protocol of an application, so that it cannot crowd out membership. The protocol can queue a
+ * The node limits each protocol without `isEssential`, so that it cannot crowd out membership. The protocol can queue a
  * quarter of `sendCapacity` messages, and the node drops further ones. Its requests fail while 128 requests to the
  * peer, or 128 connections, are open.
  *
@@ -213,7 +213,7 @@ export interface ProtocolContext<In = AnyMessage> {
    * A request above `maxRequestSize` fails.
    */
   readonly request: (to: Address, message: In, onResponse: OnResponse<In>) => void
-  /** Runs `onTimer` after a delay in milliseconds. The timer waits at least 1 ms. */
+  /** Runs `onTimer` after a delay in milliseconds. It waits at least 1 ms, unless the protocol is essential. */
   readonly setTimer: (delay: number, onTimer: () => void) => Timer
   /**
    * Runs an action after the current step, unless the step has a defect. Use it to publish events, and to return
@@ -229,6 +229,76 @@ export interface ProtocolContext<In = AnyMessage> {
   readonly log: (level: "Debug" | "Info", text: string, fields?: { readonly [name: string]: string | number }) => void
   /** Reports a problem in the log. With a diagnosis, the status of the node and `doctor` show it too. */
   readonly warn: Warn
+  /**
+   * Counts a message that the protocol cannot use, in the metric `gossip_drops`. `reason` becomes an attribute, so use a
+   * constant such as `"UnknownRound"`. Each reason takes one of the 256 combinations that `count` allows.
+   */
+  readonly drop: (reason: string) => void
+  /**
+   * Returns whether bytes from a member have arrived later than `time`, which is on the clock of `now`. Only bytes on an
+   * open connection for large requests count, and datagrams do not.
+   *
+   * Use it when a response is late. If the result is true, the member is still sending over a slow link, and a second
+   * request would only add to the load.
+   */
+  readonly isHeardSince: (member: Peer, time: number) => boolean
+
+  /**
+   * Sends a message to a member over a long-lived connection. The member handles it in `receive`. Use this function for
+   * large or very many messages. The message is sent immediately, and is lost if the connection breaks.
+   *
+   * The bytes of `attachment` are sent after the message without being copied, so do not change them afterwards. The
+   * node drops both if together they exceed 65,535 bytes or `maxRequestSize`.
+   *
+   * Returns false and sends nothing if no connection is open, or if 4 MiB are already queued on it. With the option
+   * `open`, the node opens a missing connection for later messages, at most once a second.
+   *
+   * @internal
+   */
+  readonly stream: (
+    to: Address,
+    message: In,
+    options?: { readonly open?: boolean; readonly attachment?: Uint8Array }
+  ) => boolean
+  /**
+   * Returns whether `stream` would send a message to this member now.
+   *
+   * @internal
+   */
+  readonly canStream: (to: Address) => boolean
+  /**
+   * Returns whether the send queue, together with the messages of this turn, is less than half full.
+   *
+   * @internal
+   */
+  readonly hasSendRoom: () => boolean
+  /**
+   * Runs an action in a later step, when the send queue has room.
+   *
+   * @internal
+   */
+  readonly whenSendRoom: (action: () => void) => void
+  /**
+   * Returns the time at which the last message from the member `id` has arrived, on the same clock as `now`. Without
+   * `id`, returns that time for any member. Only messages that a member has sent while it was alive count. The moment
+   * at which a member becomes alive counts like a message.
+   *
+   * @internal
+   */
+  readonly lastContact: (id?: string) => number
+  /**
+   * Returns for how many milliseconds inputs have been left waiting at the end of every turn, or 0 if the node keeps up.
+   * The time grows while the process lacks CPU time.
+   *
+   * @internal
+   */
+  readonly timeBehind: () => number
+  /**
+   * Sends a datagram that contains only messages from {@link Machine.piggyback}, if there are any.
+   *
+   * @internal
+   */
+  readonly gossip: (to: Address) => void
 }
 
 // -----------------------------------------------------------------------------
@@ -245,8 +315,15 @@ export interface Machine<In = AnyMessage> {
   /** Runs as the first step. The node may not have any members yet. */
   readonly start: () => void
 
-  /** Handles a message from `send` of a peer. The message matches its schema. */
-  readonly receive: (sender: Sender, message: In) => void
+  /**
+   * Handles a message from `send` of a peer. The message matches its schema.
+   *
+   * @param encoded the bytes of the message, with which {@link Machine.piggyback} can pass it on unchanged. They can be
+   *   a view of a larger buffer, so copy them if you keep them
+   * @param attachment further bytes that follow the message on a connection. Only the library's broadcast sends them,
+   *   so this is `undefined` in the protocol of an application
+   */
+  readonly receive: (sender: Sender, message: In, encoded: Uint8Array, attachment?: Uint8Array) => void
 
   /**
    * Returns the response to a request, or `undefined` to refuse it. A request can arrive twice if a connection is
@@ -273,6 +350,27 @@ export interface Machine<In = AnyMessage> {
    *   return only the part that must survive, such as a sequence number
    */
   readonly saveState?: (isRepeated: boolean) => unknown
+
+  /**
+   * Called when the wall clock has jumped by a minute or more, for example because the system time was changed.
+   *
+   * @internal
+   */
+  readonly onClockSet?: () => void
+
+  /**
+   * Called before each step of this state machine.
+   *
+   * @internal
+   */
+  readonly onStepStart?: () => void
+
+  /**
+   * Called after each step of this state machine, before the actions that the step has deferred.
+   *
+   * @internal
+   */
+  readonly onStepEnd?: () => void
 }
 
 /**
@@ -304,6 +402,45 @@ export interface Protocol<In extends AnyMessage = AnyMessage, M extends Machine<
    *   infer it
    */
   readonly make: (context: ProtocolContext<In>, saved: SavedState<M> | undefined) => M
+  /**
+   * If datagrams do not reach a peer, the node sends the messages from `send` over a connection. By default, this is the
+   * connection that also carries the probes of the membership protocol. Set this to true for a protocol that sends much,
+   * so that its messages use the connection for large requests, and do not delay the probes. Default: false.
+   */
+  readonly isBulk?: boolean
+  /**
+   * Whether the node is useless without this protocol. If true, the whole node ends with `GaveUp` when the
+   * `defectRetryPolicy` has ended for this protocol. Default: false, so only the protocol ends.
+   *
+   * **Gotchas**
+   *
+   * An essential protocol is exempt from the limits that protect membership: the share of the send queue, of requests
+   * and of connections, and the minimum delay of timers. If it sends too much, probes are lost, and other members can
+   * declare this node dead.
+   */
+  readonly isEssential?: boolean
+
+  /**
+   * The senders whose messages reach the protocol. Default: `Members`, which are the live members.
+   *
+   * @internal
+   */
+  readonly accepts?: "Anyone" | "Members"
+  /**
+   * The exceptions to `accepts`: the tags of messages that reach the protocol from any sender. Any node may answer a
+   * request with such a tag.
+   *
+   * @internal
+   */
+  readonly fromAnyone?: ReadonlyArray<In["_tag"]>
+  /**
+   * The tags of small messages that a live peer answers immediately. If no answer arrives, the node checks whether
+   * datagrams reach the peer. A request with such a tag uses a separate connection, so that it does not wait behind
+   * large requests.
+   *
+   * @internal
+   */
+  readonly probes?: ReadonlyArray<In["_tag"]>
 }
 
 /**

@@ -92,6 +92,14 @@ export interface Diagnosis {
 export type Warn = (subject: string, text: string, diagnosis?: Diagnosis) => void
 
 /**
+ * The type of a problem. Its two fields are the attributes of the metric `gossip_problems`.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type ProblemType = Pick<Problem, "kind" | "severity">
+
+/**
  * Collects the status document of a node. `Gossip.layer` provides this service.
  *
  * @category services
@@ -106,6 +114,19 @@ export class Status extends Context.Service<Status, {
    * the document lacks this part, and has the problem `StatusIncomplete`, which shows `name`.
    */
   readonly add: (read: Effect.Effect<Part>, name?: string) => Effect.Effect<void, never, Scope.Scope>
+
+  /**
+   * Adds problems of one type to the document and to the metric `gossip_problems`, until the scope closes. Use it for a
+   * problem that your state shows at any time, such as a queue that is full. For a problem that shows as an event, use
+   * `warn` of `LocalNode`.
+   *
+   * `read` returns the active problems, or an empty list. It runs for each document and each export of the metrics, and
+   * must not throw.
+   */
+  readonly addProblems: (
+    type: ProblemType,
+    read: () => ReadonlyArray<Omit<Problem, keyof ProblemType>>
+  ) => Effect.Effect<void, never, Scope.Scope>
 
   /** Adds an event at the current time. The document keeps the latest 256, and at most 64 of one kind. */
   readonly record: (event: Omit<Event, "at">) => Effect.Effect<void>

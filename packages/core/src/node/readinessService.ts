@@ -7,7 +7,7 @@ import { started } from "../internal/application.ts"
 import type { Ended, GossipError } from "../internal/errors.ts"
 import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { toProblem } from "./internal/problems.ts"
-import type { Kernel } from "./kernel.ts"
+import type { LocalNode } from "./LocalNode.ts"
 import { type Condition, type Missing, Readiness } from "./Readiness.ts"
 
 /** The node reports a problem once a condition has been missing for this many milliseconds. */
@@ -21,7 +21,7 @@ const notReady = { kind: "NotReady", severity: "Error" } as const
  */
 export const make: (
   failure: Effect.Effect<never, GossipError<Ended>>,
-  node?: Pick<Kernel, "id" | "status">
+  node?: Pick<LocalNode["Service"], "id" | "status">
 ) => Effect.Effect<Readiness["Service"], never, Scope.Scope> = Effect.fnUntraced(function*(failure, node) {
   const clock = yield* Clock.Clock
   const missing = new Map<symbol, Missing & { readonly since: number }>()

@@ -74,8 +74,7 @@ import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
 import type { MembershipError, MetadataTooLarge } from "../membership/errors.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import {
   CollectionClosed,
   CollectionRefused,
@@ -378,7 +377,7 @@ const Names = Schema.Struct({ name: ClusterName })
 interface Parts<K, V> extends Running {
   readonly name: string
   readonly service: string
-  readonly node: Kernel
+  readonly node: LocalNode["Service"]
   readonly settings: typeof PresenceOptions.Type
   readonly keys: Binary<K>
   readonly values: Binary<V>
@@ -388,7 +387,7 @@ const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>, G>
 ) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { name } = yield* decode(Names, { name: id })
   const settings = yield* decode(PresenceOptions, options)
   const running = yield* (yield* PresenceLists).open

@@ -57,8 +57,7 @@ import { Listeners } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import {
   type CollectionClosed,
   CounterOverflow,
@@ -284,7 +283,7 @@ interface WithTimestamp {
 
 const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt, ...options }: Options<C>) {
   type State = Crdt.StateOf<C>
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { replica } = yield* Replication
   const clock = yield* Clock.Clock
   const { maxValueSize, waitForSync } = yield* decode(CrdtOptions, options)

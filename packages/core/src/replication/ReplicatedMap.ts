@@ -66,8 +66,7 @@ import { Listeners } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import {
   type CollectionClosed,
   fail,
@@ -411,7 +410,7 @@ const finite = (timeToLive: number): number | undefined => timeToLive === Infini
 /** The services and settings that the reading and the writing functions of a map share. */
 interface MapParts<K, V> {
   readonly id: string
-  readonly node: Kernel
+  readonly node: LocalNode["Service"]
   readonly settings: typeof MapOptions.Type
   readonly keys: Binary<K>
   readonly values: Binary<V>
@@ -425,7 +424,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>>
 ) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { replica } = yield* Replication
   const settings = yield* decode(MapOptions, options)
   const keys = binary(options.key)

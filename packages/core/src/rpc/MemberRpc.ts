@@ -65,8 +65,7 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { ActionObserver } from "../internal/actions.ts"
 import { isLive, Membership } from "../membership/Membership.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import type { EndpointTaken, MemberRpcError } from "./errors.ts"
 import { type Attempt, CurrentAttempt, outcomeOf, toTypedError } from "./internal/callErrors.ts"
 import * as GroupServer from "./internal/groupServer.ts"
@@ -265,7 +264,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   options?: Options
 ): Effect.fn.Return<Client<Rpcs>, never, LocalNode | Membership | Rpc.MiddlewareClient<Rpcs> | Scope.Scope> {
   const membership = yield* Membership
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const observer = yield* ActionObserver
   const endpoint = options?.endpoint
   const clients = yield* RcMap.make({

@@ -67,8 +67,7 @@ import type { Broken, Ended, GaveUp, GossipError, InvalidOption } from "../inter
 import { expectEffect, Listeners, makeLogLimit } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import * as TraceContext from "../internal/traceContext.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import { channelFrame, concat, traceFrame } from "./internal/batch.ts"
 import type { Subscription } from "./internal/environment.ts"
 import { TopicOptions } from "./internal/options.ts"
@@ -329,7 +328,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
   // imported
   const payloads = makePayloads(options.payload)
   const { now, settings, topics } = yield* BroadcastWithTopics
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const observer = yield* ActionObserver
   const maxBytes = settings.maxBytes + spareBytes
   const fork = yield* FiberSet.makeRuntime()

@@ -2,14 +2,14 @@ import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { deliver } from "../../src/lifecycle/internal/delivery.ts"
 import type { Handoff } from "../../src/lifecycle/Lifecycle.ts"
-import type { Kernel } from "../../src/node/kernel.ts"
+import type { LocalNode } from "../../src/node/LocalNode.ts"
 import { addressOf, nameOf } from "../replication/internal/cluster.ts"
 
 it.effect("a leaving node stops asking members when its transport has closed", () =>
   Effect.gen(function*() {
     let asked = 0
     const members = { size: 200, at: (index: number) => ({ id: nameOf(index), address: addressOf(index) }) }
-    const node = { members, directory: { isCutOff: () => asked > 0 } } as Kernel
+    const node = { members, directory: { isCutOff: () => asked > 0 } } as LocalNode["Service"]
     const handoff: Handoff = {
       name: "data",
       isEmpty: () => false,

@@ -2,7 +2,7 @@ import type { Connection } from "@effect-gossip/core"
 import type { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { Kernel } from "../../src/node/kernel.ts"
+import { LocalNode } from "../../src/node/LocalNode.ts"
 import { run } from "../membership/cluster/deploys.ts"
 
 const echo = (connection: Connection.Connection): Connection.Handlers => ({
@@ -15,7 +15,7 @@ const planted = (): never => {
 
 const nodesOf = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
   yield* sim.advance("1 second")
-  return [yield* sim.on("n0", Kernel), yield* sim.on("n1", Kernel)] as const
+  return [yield* sim.on("n0", LocalNode), yield* sim.on("n1", LocalNode)] as const
 })
 
 /** Connects `n0` to `n1`, writes one byte, and returns what `n0` has seen after some time. */

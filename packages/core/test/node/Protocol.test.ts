@@ -7,7 +7,7 @@ import { fieldId } from "effect/encoding/SchemaBinary"
 import { onTestFinished, vi } from "vitest"
 import * as Interceptor from "../../../testkit/src/internal/interceptor.ts"
 import { BaseMachine } from "../../src/membership/internal/baseMachine.ts"
-import type { KernelContext, KernelMachine, KernelProtocol } from "../../src/node/kernel.ts"
+import type { Machine, ProtocolContext } from "../../src/node/Protocol.ts"
 import { PresenceMachine } from "../../src/presence/internal/machine.ts"
 import { keyOf, protocols, run } from "../membership/cluster/deploys.ts"
 import { document, summarize } from "../observability/observing.ts"
@@ -17,15 +17,15 @@ const Note = Schema.TaggedStruct("test/Note", { text: Schema.String.pipe(fieldId
 type Note = typeof Note.Type
 
 const Notes = Schema.Union([Note])
-type NoteContext = KernelContext<Note>
+type NoteContext = ProtocolContext<Note>
 
 const note = (size = 1) => Note.make({ text: "x".repeat(size) })
 
 /** A protocol that runs `round` with a random peer ten times per second. */
 const notes = (
   round: (context: NoteContext, peer: Protocol.Peer) => void,
-  hooks: (context: NoteContext) => Partial<KernelMachine<Note>> = () => ({})
-): KernelProtocol<Note> => ({
+  hooks: (context: NoteContext) => Partial<Machine<Note>> = () => ({})
+): Protocol.Protocol<Note> => ({
   name: "notes",
   messages: Notes,
   make: (context) => {
@@ -173,7 +173,7 @@ describe("a protocol of the application", () => {
 describe("a protocol that floods the node", () => {
   const repeat = (count: number, action: () => void) => Array.from({ length: count }).forEach(action)
   /** Only `n0` runs the protocol. */
-  const onFirst = (protocol: KernelProtocol<Note>) => (_: unknown, index: number) =>
+  const onFirst = (protocol: Protocol.Protocol<Note>) => (_: unknown, index: number) =>
     index === 0 ? Layer.effectDiscard(attach(protocol)) : Layer.empty
 
   it("with datagrams leaves room for the membership", () => {
@@ -204,7 +204,7 @@ describe("a protocol that floods the node", () => {
         const Question = Schema.TaggedStruct("test/Question", {})
         const problems = new Set<string>()
         const flood = notes((context, peer) => repeat(300, () => ask(context, peer)))
-        const essential: KernelProtocol<typeof Question.Type> = {
+        const essential: Protocol.Protocol<typeof Question.Type> = {
           name: "questions",
           messages: Schema.Union([Question]),
           isEssential: true,
@@ -249,7 +249,7 @@ describe("a defect in a protocol", () => {
   const huge = note(5 * 1024 * 1024)
   const invalid = { _tag: "test/Note", text: 7 } as unknown as Note
 
-  const defects: Record<string, KernelProtocol<Note>> = {
+  const defects: Record<string, Protocol.Protocol<Note>> = {
     make: { ...notes(send), make: planted },
     start: notes(send, () => ({ start: planted })),
     "every step": notes(send, () => ({ onStepStart: planted, onStop: planted })),

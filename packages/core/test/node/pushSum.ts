@@ -3,7 +3,8 @@ import type { Simulation } from "@effect-gossip/testkit"
 import { assert, expectTypeOf } from "@effect/vitest"
 import { Context, Effect, Layer, Schema } from "effect"
 import { fieldId } from "effect/encoding/SchemaBinary"
-import { Kernel, type KernelMachine, type KernelProtocol } from "../../src/node/kernel.ts"
+import { LocalNode } from "../../src/node/LocalNode.ts"
+import type { Machine } from "../../src/node/Protocol.ts"
 
 const Share = Schema.TaggedStruct("average/Share", {
   sum: Schema.Finite.pipe(fieldId(1)),
@@ -36,9 +37,9 @@ const pushSum = (value: number) =>
 
 class Average extends Context.Service<Average, () => number>()("@effect-gossip/core/test/node/pushSum/Average") {}
 
-export const attach = <In extends Protocol.AnyMessage, M extends KernelMachine<In>>(
-  protocol: KernelProtocol<In, M>
-) => Kernel.use((node) => node.attach(protocol))
+export const attach = <In extends Protocol.AnyMessage, M extends Machine<In>>(
+  protocol: Protocol.Protocol<In, M>
+) => LocalNode.use((node) => node.attach(protocol))
 
 export const average = (_: unknown, index: number) =>
   Layer.effect(Average, Effect.map(attach(pushSum(index)), ({ machine }) => () => machine().average()))

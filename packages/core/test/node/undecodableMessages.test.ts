@@ -5,7 +5,7 @@ import { Effect, Layer, Schema } from "effect"
 import { fieldId } from "effect/encoding/SchemaBinary"
 import { constVoid } from "effect/Function"
 import { assemble, clusterHash, senderHash } from "../../src/node/internal/frame.ts"
-import type { KernelContext, KernelProtocol } from "../../src/node/kernel.ts"
+import type { ProtocolContext } from "../../src/node/Protocol.ts"
 import { protocols } from "../membership/cluster/deploys.ts"
 import { diagnose, document, summarize } from "../observability/observing.ts"
 import { attach } from "./pushSum.ts"
@@ -42,14 +42,14 @@ const run = <E>(
   { at, message, way }: Traffic,
   test: (sim: Simulation.Simulation, transports: Transports) => Effect.Effect<void, E>
 ) => {
-  const act = (context: KernelContext<Message>, isNewer: boolean) => {
+  const act = (context: ProtocolContext<Message>, isNewer: boolean) => {
     const { address } = Protocol.randomPeer(context)!
     if (!isNewer && way === "response") context.request(address, readable, constVoid)
     if (isNewer && way === "request") context.request(address, message, constVoid)
     if (isNewer && way === "datagram") context.send(address, message)
     if (isNewer && way === "stream") context.stream(address, message, { open: true })
   }
-  const protocol = (isNewer: boolean): KernelProtocol<Message> => ({
+  const protocol = (isNewer: boolean): Protocol.Protocol<Message> => ({
     name: "notes",
     messages: isNewer ? Newer : Older as unknown as typeof Newer,
     make: (context) => ({

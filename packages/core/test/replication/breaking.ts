@@ -1,12 +1,11 @@
 /** Causes defects in the protocols of a node. Importing this file makes each node remember its attached protocols. */
 import * as Effect from "effect/Effect"
-import { Kernel, type KernelAttached } from "../../src/node/kernel.ts"
-import { LocalNode } from "../../src/node/LocalNode.ts"
+import { type Attached, LocalNode } from "../../src/node/LocalNode.ts"
 
-const protocolsOf = new WeakMap<Kernel, Map<string, Pick<KernelAttached<unknown>, "run">>>()
+const protocolsOf = new WeakMap<LocalNode["Service"], Map<string, Pick<Attached<unknown>, "run">>>()
 
-const remember = (inner: Kernel) => {
-  const node: Kernel = {
+const remember = (inner: LocalNode["Service"]) => {
+  const node: LocalNode["Service"] = {
     ...inner,
     attach: (protocol, options) =>
       Effect.tap(
@@ -22,7 +21,7 @@ Reflect.set(LocalNode, "of", remember)
 
 /** Causes a defect in a protocol, which then restarts. */
 export const breakProtocol = (name: "replication" | "presence") =>
-  Kernel.use((node) =>
+  LocalNode.use((node) =>
     Effect.exit(
       protocolsOf.get(node)!.get(name)!.run(() => {
         throw new Error("planted")

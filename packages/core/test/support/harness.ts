@@ -6,10 +6,9 @@ import type * as Metric from "effect/Metric"
 import type { Address } from "../../src/Address.ts"
 import * as Addresses from "../../src/Address.ts"
 import { Timers } from "../../src/internal/timers.ts"
-import type { DirectoryContext } from "../../src/node/directory.ts"
+import type { DirectoryContext, LogLevel } from "../../src/node/directory.ts"
 import { MemberList } from "../../src/node/internal/link/memberList.ts"
-import type { KernelMachine, LogLevel } from "../../src/node/kernel.ts"
-import type { RandomSource, Sender, Timer } from "../../src/node/Protocol.ts"
+import type { Machine, RandomSource, Sender, Timer } from "../../src/node/Protocol.ts"
 import { generator } from "./generator.ts"
 import type { Message } from "./wire.ts"
 
@@ -58,7 +57,7 @@ export class Harness implements DirectoryContext<Message> {
   /** Called after each step of the state machine, for example to deliver its messages. */
   onStep: () => void = () => {}
   /** The state machine that is told when a step starts and ends. */
-  machine: Pick<KernelMachine, "onStepStart" | "onStepEnd"> | undefined
+  machine: Pick<Machine, "onStepStart" | "onStepEnd"> | undefined
   #deferred: Array<() => void> = []
 
   constructor(options: Options = {}) {

@@ -6,8 +6,8 @@
  * are not durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable
  * ones.
  */
-import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Status } from "@effect-gossip/core/node/Status"
 import { Clock } from "effect/Clock"
 import { MailboxFull } from "effect/cluster/ClusterError"
 import { CurrentAddress } from "effect/cluster/Entity"
@@ -26,7 +26,11 @@ const problemTime = 60_000
 
 /** Returns the limit, and the function `onReached`, which reports that the limit is reached. */
 export const makeEntityLimit = Effect.fnUntraced(function*(
-  { id, maxResidentEntities, status }: { id: string; status: KernelStatus; maxResidentEntities: number | "unbounded" },
+  { id, maxResidentEntities, status }: {
+    id: string
+    status: Status["Service"]
+    maxResidentEntities: number | "unbounded"
+  },
   about: string,
   consequence: string
 ) {
@@ -62,7 +66,7 @@ export class EntityCapacity
   extends Context.Service<EntityCapacity>()("@effect-gossip/cluster/internal/entities/capacity/EntityCapacity", {
     make: Effect.gen(function*() {
       const { id } = yield* (yield* Membership).self
-      const node = { ...(yield* ShardingConfig), id, status: yield* KernelStatus }
+      const node = { ...(yield* ShardingConfig), id, status: yield* Status }
       const { limit, onReached } = yield* makeEntityLimit(node, "non-durable entities", "no more of them can start")
       const types = new Set<string>()
       const places = new Map<string, { readonly address: EntityAddress; holders: number }>()

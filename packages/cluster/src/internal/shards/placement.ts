@@ -2,8 +2,9 @@
  * Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. A wake-up is an internal
  * call that makes an entity run its due timers.
  */
-import { KernelStatus, LocalMachine } from "@effect-gossip/core/internal"
+import { LocalMachine } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Status } from "@effect-gossip/core/node/Status"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"
 import * as EntityId from "effect/cluster/EntityId"
@@ -25,7 +26,7 @@ export const shardsOf = (groups: ReadonlyArray<string>, shardsPerGroup: number):
 
 export interface Node {
   readonly id: string
-  readonly status: KernelStatus
+  readonly status: Status["Service"]
   readonly machine: LocalMachine
   /** The shards that this runner can host. */
   readonly shards: ReadonlyArray<ShardId>
@@ -60,7 +61,7 @@ export const layerNode = Layer.effect(
     return {
       id,
       maxResidentEntities,
-      status: yield* KernelStatus,
+      status: yield* Status,
       machine: yield* LocalMachine,
       shards: shardsOf(assignedShardGroups, shardsPerGroup),
       allShards: shardsOf(availableShardGroups, shardsPerGroup),

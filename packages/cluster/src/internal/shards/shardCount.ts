@@ -12,9 +12,9 @@
  * storage, so only their metadata shows the conflict, and both can start before gossip has delivered it. The one that
  * became a runner later then resigns.
  */
-import { KernelStatus } from "@effect-gossip/core/internal"
 import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
 import { type Condition, Readiness } from "@effect-gossip/core/node/Readiness"
+import { Status } from "@effect-gossip/core/node/Status"
 import * as Clock from "effect/Clock"
 import type { Runner } from "effect/cluster/Runner"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
@@ -60,7 +60,7 @@ export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLea
   })
   yield* Effect.addFinalizer(() => retract)
   for (const kind of Struct.keys(remedies)) {
-    yield* (yield* KernelStatus).addProblems(
+    yield* (yield* Status).addProblems(
       { kind, severity: "Error" },
       () =>
         conflict?.kind === kind

@@ -1,6 +1,6 @@
 /** Reports the shards that no runner hosts: as a metric, as a problem, and as one warning for each outage. */
-import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Status } from "@effect-gossip/core/node/Status"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -36,7 +36,7 @@ export const layer = Layer.effectDiscard(Effect.gen(function*() {
   const describe = () =>
     `${overdue.length} of ${all.length} shards have had no owner for ${gracePeriodSeconds} s, ` +
     `for example ${overdue[0]}. Calls to their entities wait.`
-  yield* (yield* KernelStatus).addProblems(
+  yield* (yield* Status).addProblems(
     { kind: "ShardsWithoutOwner", severity: "Error" },
     () => overdue.length === 0 ? [] : [{ nodes: [node], message: describe(), remedy: `${remedy}.` }]
   )

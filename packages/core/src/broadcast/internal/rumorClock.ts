@@ -1,4 +1,4 @@
-import type { KernelContext } from "../../node/kernel.ts"
+import type { ProtocolContext } from "../../node/Protocol.ts"
 import type { Message } from "./messages.ts"
 
 /**
@@ -9,13 +9,13 @@ import type { Message } from "./messages.ts"
  * the wall clock.
  */
 export class RumorClock {
-  readonly #context: KernelContext<Message>
+  readonly #context: ProtocolContext<Message>
   /** The time by which this clock is ahead of the monotonic clock, in milliseconds. */
   suspendOffset: number
   /** Unix time at which the monotonic clock showed 0. */
   #wallClockAt0: number
 
-  constructor(context: KernelContext<Message>, suspendOffset: number) {
+  constructor(context: ProtocolContext<Message>, suspendOffset: number) {
     this.#context = context
     this.suspendOffset = suspendOffset
     this.#wallClockAt0 = context.wallClock - context.now

@@ -22,7 +22,7 @@ import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import { makeTimeBudget } from "../../internal/timeBudget.ts"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
-import { Kernel } from "../../node/kernel.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 
 /** The state of one call of `withLease`. */
 export class JobCall {
@@ -61,7 +61,7 @@ const describeOverdue = (name: string, leaveTimeout: number): string =>
   + "while it still runs here. Make the job stop when its signal aborts, or raise `leaveTimeout`"
 
 export const make = Effect.gen(function*() {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { leaveTimeout } = yield* Lifecycle
   // The jobs share one budget, because the layers of an application stop their jobs one after another. The handoffs of
   // data have a budget of their own. Otherwise one job that hangs would leave them no time, and data could be lost.

@@ -9,7 +9,7 @@ import { addUntilClosed } from "../../internal/addUntilClosed.ts"
 import { currentBuilds, started } from "../../internal/application.ts"
 import { ReportDefect } from "../../internal/defects.ts"
 import { Membership } from "../../membership/Membership.ts"
-import { Kernel } from "../../node/kernel.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import type * as Readiness from "../../node/Readiness.ts"
 import * as ReadinessService from "../../node/readinessService.ts"
 import { Transport } from "../../transport/Transport.ts"
@@ -21,7 +21,7 @@ export type Startup = Effect.Success<ReturnType<typeof make>>
 type Listener = (problem: string | undefined) => void
 
 export const make = Effect.fnUntraced(function*(options: Options) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const transport = yield* Transport
   const membership = yield* Membership
   const readiness = yield* ReadinessService.make(membership.failure, node)

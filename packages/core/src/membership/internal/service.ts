@@ -15,8 +15,7 @@ import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { describeNameConflict, nameConflictType } from "../../internal/nameConflict.ts"
 import { secretBytes } from "../../internal/secretBytes.ts"
 import { Subscriptions } from "../../internal/subscription.ts"
-import { Kernel } from "../../node/kernel.ts"
-import type { LocalNode } from "../../node/LocalNode.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import {
   fail,
   InvalidSeed,
@@ -56,7 +55,7 @@ const present = (members: ReadonlyArray<Member>): Array<MembershipEvent> =>
   members.map((member) => ({ _tag: eventOf[member.status], member }))
 
 const make = Effect.fnUntraced(function*(options: Options) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const protocol = yield* MembershipProtocol
   const { failure } = node
   const changes = new Subscriptions<MembershipEvent>()
@@ -191,7 +190,7 @@ const make = Effect.fnUntraced(function*(options: Options) {
 
 // Returns the maximum size of metadata. Each message with metadata must fit into a datagram, and the largest such
 // message is the pong of `ClusterBus`.
-const metadataLimit = (node: Kernel): number => {
+const metadataLimit = (node: LocalNode["Service"]): number => {
   const self = {
     _tag: "Alive",
     id: node.id,

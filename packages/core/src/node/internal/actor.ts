@@ -9,9 +9,9 @@
 import type { Address } from "../../Address.ts"
 import type { Ended, GossipError } from "../../internal/errors.ts"
 import { Timers } from "../../internal/timers.ts"
-import type { DirectoryContext, DirectoryMachine, MemberDirectory } from "../directory.ts"
-import type { AttachOptions, KernelMachine, LogLevel } from "../kernel.ts"
-import type { MemberChange, Peer } from "../Protocol.ts"
+import type { DirectoryContext, DirectoryMachine, LogLevel, MemberDirectory } from "../directory.ts"
+import type { AttachOptions } from "../LocalNode.ts"
+import type { Machine, MemberChange, Peer } from "../Protocol.ts"
 import { type Callbacks as LinkCallbacks, type Host, Link, type Options as LinkOptions } from "./link/link.ts"
 import { type Command, SupervisedProtocol } from "./supervisedProtocol.ts"
 
@@ -124,7 +124,7 @@ export class Actor implements Host {
   /** Adds a protocol, and makes its first state machine. Throws if the node cannot route its messages. */
   attach(
     protocol: SupervisedProtocol["protocol"],
-    options: AttachOptions<KernelMachine>,
+    options: AttachOptions<Machine>,
     now: number
   ): SupervisedProtocol {
     this.now = now

@@ -5,8 +5,7 @@
  * The text of a warning states the cause in its first sentence, and the remedy in the rest.
  */
 import { RecentMap } from "../../internal/recentMap.ts"
-import type { ProblemType } from "../kernel.ts"
-import type { Diagnosis, Problem } from "../Status.ts"
+import type { Diagnosis, Problem, ProblemType } from "../Status.ts"
 
 /**
  * A problem without its own `isActive` function ends when its warning stops recurring. The node waits 2.5 times the

@@ -12,8 +12,7 @@ import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
 import { clip, errorsFirst, limitRows, type ListName, maxRows } from "../../internal/statusLimits.ts"
 import { makeWarn } from "../../internal/warnings.ts"
-import type { KernelStatus, ProblemType } from "../kernel.ts"
-import type { Lookup, Part } from "../Status.ts"
+import type { Lookup, Part, ProblemType, Status } from "../Status.ts"
 import { toProblem } from "./problems.ts"
 import type { Document, Event, Problem } from "./statusDocument.ts"
 
@@ -66,7 +65,7 @@ const runInTime = <A, E>(effect: Effect.Effect<A, E>) =>
 export const make: (
   node: Pick<Document, "name" | "cluster" | "address">,
   addGauge?: (type: ProblemType, count: () => number) => void
-) => Effect.Effect<KernelStatus> = Effect.fnUntraced(function*(node, addGauge) {
+) => Effect.Effect<Status["Service"]> = Effect.fnUntraced(function*(node, addGauge) {
   const clock = yield* Clock.Clock
   const warn = yield* makeWarn({ node: node.name })
   const reportDefect = yield* ReportDefect

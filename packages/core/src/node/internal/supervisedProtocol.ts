@@ -14,8 +14,8 @@ import type { Address } from "../../Address.ts"
 import { codecOf } from "../../internal/codec.ts"
 import { Broken, type Ended, GossipError } from "../../internal/errors.ts"
 import type { DirectoryProtocol } from "../directory.ts"
-import type { AttachOptions, KernelMachine } from "../kernel.ts"
-import type { AnyMessage, MemberChange, Sender } from "../Protocol.ts"
+import type { AttachOptions } from "../LocalNode.ts"
+import type { AnyMessage, Machine, MemberChange, Sender } from "../Protocol.ts"
 import type { Actor } from "./actor.ts"
 import type { Cell } from "./counters.ts"
 import { endOfMessage } from "./frame.ts"
@@ -26,7 +26,7 @@ import { MachineContext } from "./machineContext.ts"
 export interface Command {
   readonly _tag: "Command"
   readonly supervised: SupervisedProtocol
-  readonly action: (machine: KernelMachine, complete: (result: unknown) => void) => void
+  readonly action: (machine: Machine, complete: (result: unknown) => void) => void
   /** Resumes the caller. Only the first call has an effect. */
   readonly resume: (result: Effect.Effect<unknown, GossipError<Ended | Broken>>) => void
 }
@@ -40,11 +40,11 @@ const stableAfter = { steps: 100, millis: 60_000 }
 const none: ReadonlyArray<never> = []
 
 export class SupervisedProtocol implements Endpoint {
-  readonly protocol: DirectoryProtocol<AnyMessage, KernelMachine>
+  readonly protocol: DirectoryProtocol<AnyMessage, Machine>
   /** The counters that the protocol has used. */
   readonly cells = new Map<string, Cell>()
   /** Undefined until `make` has succeeded. After a defect, this is the old state machine until the restart. */
-  machine: KernelMachine | undefined
+  machine: Machine | undefined
   /** The context of the state machine. Undefined after a defect until the restart, and after the end. */
   context: MachineContext | undefined
   /** Whether the node has run the first step of the protocol. */
@@ -56,7 +56,7 @@ export class SupervisedProtocol implements Endpoint {
   restarts = 0
   defectsInRow = 0
   readonly #actor: Actor
-  readonly #options: AttachOptions<KernelMachine>
+  readonly #options: AttachOptions<Machine>
   /** Commands that have no result yet. After a restart, the new state machine runs them again. */
   readonly #commands = new Set<Command>()
   /**
@@ -71,7 +71,7 @@ export class SupervisedProtocol implements Endpoint {
   #steps = 0
   #madeAt = 0
 
-  constructor(actor: Actor, protocol: SupervisedProtocol["protocol"], options: AttachOptions<KernelMachine>) {
+  constructor(actor: Actor, protocol: SupervisedProtocol["protocol"], options: AttachOptions<Machine>) {
     this.#actor = actor
     this.protocol = protocol
     this.#options = options
@@ -100,13 +100,13 @@ export class SupervisedProtocol implements Endpoint {
   }
 
   /** Runs an action on the state machine as a part of the current step. */
-  call<A>(action: (machine: KernelMachine) => A): A | undefined {
+  call<A>(action: (machine: Machine) => A): A | undefined {
     this.startOnce()
     return this.guard(this.context, () => action(this.#enter()))
   }
 
   /** Returns the state machine. On its first use in a step, calls `onStepStart`, and defers the call of `onStepEnd`. */
-  #enter(): KernelMachine {
+  #enter(): Machine {
     const machine = this.machine!
     if (this.#isInStep) return machine
     this.#isInStep = true

@@ -6,7 +6,7 @@ import * as Cache from "effect/Cache"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Kernel } from "../../node/kernel.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import * as Status from "../../node/Status.ts"
 import * as Overview from "../Overview.ts"
@@ -23,7 +23,7 @@ const inTime = Effect.timeoutOrElse({
 })
 
 const collect = Effect.fn("Overview.get")(
-  function*(node: Kernel, own: Effect.Effect<Status.Document>) {
+  function*(node: LocalNode["Service"], own: Effect.Effect<Status.Document>) {
     const reports: Array<Overview.Report> = []
     const silent: Array<Overview.Silent> = []
     const answers: Array<{ name: string; bytes: Uint8Array; askedAt: number; receivedAt: number }> = []
@@ -62,7 +62,7 @@ const collect = Effect.fn("Overview.get")(
 export const layer = Layer.effect(
   Overview.Overview,
   Effect.gen(function*() {
-    const node = yield* Kernel
+    const node = yield* LocalNode
     const status = yield* Status.Status
     yield* StatusExchange.serve(node, status.get)
     // This cache keeps no result. It only lets overlapping calls share one run.

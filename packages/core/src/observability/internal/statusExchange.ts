@@ -16,8 +16,8 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { ByteQueue } from "../../internal/byteQueue.ts"
 import { fromUtf8, toUtf8 } from "../../internal/bytes.ts"
-import type { Handlers } from "../../node/Connection.ts"
-import type { Kernel, KernelConnection } from "../../node/kernel.ts"
+import type { Connection, Handlers } from "../../node/Connection.ts"
+import type { LocalNode } from "../../node/LocalNode.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import * as Status from "../../node/Status.ts"
 
@@ -34,8 +34,8 @@ const maxPerMember = 4
 const decode = Schema.decodeOption(Schema.fromJsonString(Status.Document))
 
 /** Sends the document to each live member that asks, until the scope closes. */
-export const serve = (node: Kernel, document: Effect.Effect<Status.Document>) => {
-  const accept = (connection: KernelConnection): Handlers => {
+export const serve = (node: LocalNode["Service"], document: Effect.Effect<Status.Document>) => {
+  const accept = (connection: Connection): Handlers => {
     let isAnswered = false
     return {
       onData: () => {
@@ -49,10 +49,10 @@ export const serve = (node: Kernel, document: Effect.Effect<Status.Document>) =>
 }
 
 /** Returns the bytes of a member's document. Fails with a reason such as "its status is larger than 1 MiB". */
-export const request = Effect.fnUntraced(function*(node: Kernel, member: Peer) {
+export const request = Effect.fnUntraced(function*(node: LocalNode["Service"], member: Peer) {
   const received = new ByteQueue()
   const document = Deferred.makeUnsafe<Uint8Array, string>()
-  const connection: KernelConnection = yield* node.connect(member, purpose, {
+  const connection: Connection = yield* node.connect(member, purpose, {
     isBusy: constTrue,
     onData: (bytes) =>
       Effect.sync(() => {

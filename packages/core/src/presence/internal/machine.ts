@@ -27,8 +27,8 @@ import type { PeerSelection } from "../../broadcast/PeerSelection.ts"
 import { attempt, toUtf8, Writer } from "../../internal/bytes.ts"
 import { mix } from "../../internal/hash.ts"
 import { IdMap } from "../../internal/idMap.ts"
-import type { KernelContext, KernelMachine, KernelProtocol } from "../../node/kernel.ts"
-import { chunkSize, type Peer, type Sender } from "../../node/Protocol.ts"
+import type { Machine, Peer, ProtocolContext, Sender } from "../../node/Protocol.ts"
+import * as Protocol from "../../node/Protocol.ts"
 import { Message, type Part, type PresencePull } from "./messages.ts"
 import { Pulls, randomOwner } from "./pulls.ts"
 import { packRumors, packSlots, unpackRumor } from "./slot.ts"
@@ -70,15 +70,15 @@ export interface Options {
   readonly publish: (rumor: Uint8Array) => void
 }
 
-export class PresenceMachine implements KernelMachine<Message> {
+export class PresenceMachine implements Machine<Message> {
   readonly pulls: Pulls
-  readonly #context: KernelContext<Message>
+  readonly #context: ProtocolContext<Message>
   readonly #options: Options
   #isBatching = false
   #activeAt = -Infinity
   #digestAt = -Infinity
 
-  constructor(context: KernelContext<Message>, options: Options) {
+  constructor(context: ProtocolContext<Message>, options: Options) {
     this.#context = context
     this.#options = options
     this.pulls = new Pulls(context, options.table)
@@ -231,7 +231,7 @@ export class PresenceMachine implements KernelMachine<Message> {
   #partsFor({ lists }: typeof PresencePull.Type): Array<typeof Part.Type> {
     const parts: Array<typeof Part.Type> = []
     const seen = new Set<string>()
-    let room = Math.min(chunkSize, this.#context.maxRequestSize) - messageOverhead
+    let room = Math.min(Protocol.chunkSize, this.#context.maxRequestSize) - messageOverhead
     for (const { after, id, owner } of lists) {
       // Stop if the request names a list twice, because answering costs a scan of the whole list each time.
       if (seen.has(owner)) break
@@ -249,10 +249,10 @@ export class PresenceMachine implements KernelMachine<Message> {
 }
 
 /** Makes the presence protocol. */
-export const makeProtocol = (options: Options): KernelProtocol<Message, PresenceMachine> => ({
+export const makeProtocol = (options: Options) => Protocol.make({
   name: "presence",
   messages: Message,
   isEssential: true,
   isBulk: true,
-  make: (context) => new PresenceMachine(context, options)
+  make: (context: ProtocolContext<Message>) => new PresenceMachine(context, options)
 })

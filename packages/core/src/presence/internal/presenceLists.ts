@@ -25,7 +25,7 @@ import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import type { MembershipError, MetadataTooLarge } from "../../membership/errors.ts"
 import * as MemberMetadata from "../../membership/memberMetadata.ts"
 import { isLive, type Member, Membership } from "../../membership/Membership.ts"
-import { Kernel } from "../../node/kernel.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import * as ReplicationMetrics from "../../replication/metrics.ts"
 import { gateMaker, type SyncGate } from "../../replication/syncGate.ts"
 import { syncPresence } from "./firstSync.ts"
@@ -81,7 +81,7 @@ const newListId = Effect.zipWith(
 )
 
 const start = Effect.fnUntraced(function*(table: PresenceTable) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const membership = yield* Membership
   const broadcast = yield* Broadcast
   const attached = yield* node.attach(makeProtocol({
@@ -132,7 +132,7 @@ const start = Effect.fnUntraced(function*(table: PresenceTable) {
 })
 
 const make = Effect.gen(function*() {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const lock = yield* Semaphore.make(1)
   let table: PresenceTable | undefined
   node.gauge(ReplicationMetrics.presenceEntries, {}, () => table?.entries ?? 0)

@@ -19,8 +19,7 @@
  * One request serves all pulls that are due, so a new node can get all lists from one peer. A copy is _loaded_ once
  * this node has received the whole list.
  */
-import type { KernelContext } from "../../node/kernel.ts"
-import type { Peer } from "../../node/Protocol.ts"
+import type { Peer, ProtocolContext } from "../../node/Protocol.ts"
 import type { List } from "./list.ts"
 import { maxLists, maxNumber, type Message, type Part, type PresenceList } from "./messages.ts"
 import { unpackSlots } from "./slot.ts"
@@ -72,7 +71,7 @@ interface Cursor {
 
 /** Returns a random live member that owns a list, and for whose name `accepts` returns true. */
 export const randomOwner = (
-  { members, random }: KernelContext<Message>,
+  { members, random }: ProtocolContext<Message>,
   { lists }: PresenceTable,
   accepts: (name: string) => boolean = () => true
 ): Peer | undefined => {
@@ -85,7 +84,7 @@ export const randomOwner = (
 }
 
 export class Pulls {
-  readonly #context: KernelContext<Message>
+  readonly #context: ProtocolContext<Message>
   readonly #table: PresenceTable
   readonly #pulls = new Map<List, Pull>()
   /** The peers with an open request, each with the time of that request. */
@@ -95,7 +94,7 @@ export class Pulls {
   #hasTimer = false
   #progressAt = -Infinity
 
-  constructor(context: KernelContext<Message>, table: PresenceTable) {
+  constructor(context: ProtocolContext<Message>, table: PresenceTable) {
     this.#context = context
     this.#table = table
   }

@@ -1,6 +1,5 @@
 /** State and operations that the parts of the replication protocol share. */
-import type { KernelContext } from "../../node/kernel.ts"
-import type { Peer, RandomSource } from "../../node/Protocol.ts"
+import type { Peer, ProtocolContext, RandomSource } from "../../node/Protocol.ts"
 import { ReplicaClock } from "./clock/replicaClock.ts"
 import { type Time, zero } from "./clock/timestamp.ts"
 import { Members } from "./members.ts"
@@ -15,7 +14,7 @@ export interface Selector {
 }
 
 export interface Options extends Settings {
-  readonly selector: (node: KernelContext<Message>) => Selector
+  readonly selector: (node: ProtocolContext<Message>) => Selector
   /** Returns this node's incarnation in the membership protocol. */
   readonly incarnation: () => number
   /** Returns the state of this node's copy of a collection. Default: synced. */
@@ -41,7 +40,7 @@ const maxTombstoneAge = 60_000
 const maxRefusals = 64
 
 export class ReplicaContext {
-  readonly node: KernelContext<Message>
+  readonly node: ProtocolContext<Message>
   readonly settings: Settings & { readonly maxTombstoneAge: number }
   readonly members: Members
   readonly clock: ReplicaClock
@@ -52,7 +51,7 @@ export class ReplicaContext {
   #refusals = new Map<string, { collection: string; reason: Refusal; node: string; count: number; ahead: number }>()
 
   constructor(
-    node: KernelContext<Message>,
+    node: ProtocolContext<Message>,
     options: Options,
     saved?: { readonly members: Members; readonly clock: Time }
   ) {

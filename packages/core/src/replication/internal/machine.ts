@@ -19,8 +19,7 @@
  */
 import type { Address } from "../../Address.ts"
 import { fnv1a } from "../../internal/hash.ts"
-import type { KernelContext, KernelMachine, KernelProtocol } from "../../node/kernel.ts"
-import type { MemberChange, Sender, Timer } from "../../node/Protocol.ts"
+import type { Machine, MemberChange, Protocol, ProtocolContext, Sender, Timer } from "../../node/Protocol.ts"
 import { AntiEntropy } from "./antiEntropy/antiEntropy.ts"
 import { Responder, type SessionMessage } from "./antiEntropy/responder.ts"
 import { atMillis, later, type Time } from "./clock/timestamp.ts"
@@ -77,7 +76,7 @@ interface Opening {
   readonly driver: CollectionDriver
 }
 
-export class ReplicaMachine implements KernelMachine<Message> {
+export class ReplicaMachine implements Machine<Message> {
   readonly states: CopyStates
   readonly exchanges: Exchanges
   readonly #context: ReplicaContext
@@ -97,7 +96,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
   readonly #startedAt: number
 
   constructor(
-    node: KernelContext<Message>,
+    node: ProtocolContext<Message>,
     options: Options,
     saved: SavedState | undefined
   ) {
@@ -367,7 +366,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
 }
 
 /** Makes the replication protocol that a node runs. */
-export const makeProtocol = (options: Options): KernelProtocol<Message, ReplicaMachine> => ({
+export const makeProtocol = (options: Options): Protocol<Message, ReplicaMachine> => ({
   name: "replication",
   messages: Message,
   isEssential: true,

@@ -39,8 +39,7 @@ import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { decode } from "../../internal/optionSchema.ts"
 import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { Membership } from "../../membership/Membership.ts"
-import { Kernel, type KernelAttached } from "../../node/kernel.ts"
-import type { LocalNode } from "../../node/LocalNode.ts"
+import { type Attached, LocalNode } from "../../node/LocalNode.ts"
 import type { Readiness } from "../../node/Readiness.ts"
 import type { Diagnosis } from "../../node/Status.ts"
 import {
@@ -199,7 +198,7 @@ export const make: (settings: Settings) => Effect.Effect<
   never,
   LocalNode | Membership | Broadcast | Lifecycle | Readiness | Scope.Scope
 > = Effect.fnUntraced(function*(settings) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const membership = yield* Membership
   const broadcast = yield* Broadcast
   const selection = Option.getOrElse(yield* Effect.serviceOption(PeerSelection), () => spatial)
@@ -261,7 +260,7 @@ export const make: (settings: Settings) => Effect.Effect<
  * Returns a function that keeps the last known members in a store, so that the node finds them after a power failure.
  * The function does nothing if the given store is not durable, or if an earlier call still keeps the members.
  */
-const makeStoreMembers = (node: Kernel, membership: Membership["Service"]) => {
+const makeStoreMembers = (node: LocalNode["Service"], membership: Membership["Service"]) => {
   let isKeepingMembers = false
   return (store: Store) =>
     Effect.suspend(() => {
@@ -283,8 +282,8 @@ const makeStoreMembers = (node: Kernel, membership: Membership["Service"]) => {
 // -----------------------------------------------------------------------------
 
 /** The services and the state that all collections of a node share. */
-interface NodeParts extends Omit<KernelAttached<ReplicaMachine>, "isRunning"> {
-  readonly node: Kernel
+interface NodeParts extends Omit<Attached<ReplicaMachine>, "isRunning"> {
+  readonly node: LocalNode["Service"]
   readonly broadcast: Broadcast["Service"]
   /** The store for collections that have no store of their own. */
   readonly nodeStore: Store
@@ -593,7 +592,7 @@ interface Counts {
 }
 
 /** Registers the metrics of the node. Returns a function that registers the gauges of a collection, once per name. */
-const registerMetrics = (node: Kernel, counts: Counts, machine: () => ReplicaMachine) => {
+const registerMetrics = (node: LocalNode["Service"], counts: Counts, machine: () => ReplicaMachine) => {
   node.counter(ReplicationMetrics.replicaEntries, { direction: "in" }, () => counts.received)
   node.counter(ReplicationMetrics.replicaEntries, { direction: "out" }, () => counts.sent)
   node.counter(ReplicationMetrics.replicaDropped, {}, () => counts.dropped)
@@ -611,7 +610,7 @@ const registerMetrics = (node: Kernel, counts: Counts, machine: () => ReplicaMac
 }
 
 /** Counts an event of the state machine, and logs a warning if the event needs the attention of an operator. */
-const reportEvent = (node: Kernel, settings: Settings, counts: Counts, event: ReplicaEvent): void => {
+const reportEvent = (node: LocalNode["Service"], settings: Settings, counts: Counts, event: ReplicaEvent): void => {
   const { warn } = node
   switch (event._tag) {
     case "Refused": {

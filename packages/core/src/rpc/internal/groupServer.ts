@@ -22,7 +22,7 @@ import * as Stream from "effect/Stream"
 import { ReportDefect } from "../../internal/defects.ts"
 import { expectEffect, makeLogLimit } from "../../internal/listeners.ts"
 import { makeTimeBudget } from "../../internal/timeBudget.ts"
-import { Kernel } from "../../node/kernel.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import { isStreamRpc } from "./rpcConnection.ts"
 import * as ServerProtocol from "./rpcServer.ts"
 import { RunningCalls } from "./runningCalls.ts"
@@ -31,9 +31,9 @@ import { RunningCalls } from "./runningCalls.ts"
 const stopTimeout = 5000
 
 /** The servers of a node share one budget, because the layers of an application close one after another. */
-const budgets = new WeakMap<Kernel, ReturnType<typeof makeTimeBudget>>()
+const budgets = new WeakMap<LocalNode["Service"], ReturnType<typeof makeTimeBudget>>()
 
-const budgetOf = (node: Kernel, clock: Clock.Clock) => {
+const budgetOf = (node: LocalNode["Service"], clock: Clock.Clock) => {
   const budget = budgets.get(node) ?? makeTimeBudget(clock, stopTimeout)
   budgets.set(node, budget)
   return budget
@@ -72,7 +72,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   endpoint: string,
   concurrency: number | "unbounded" | undefined
 ) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const inBudget = budgetOf(node, yield* Clock.Clock)
   const services = yield* Effect.context<never>()
   const fork = Effect.runForkWith(services)

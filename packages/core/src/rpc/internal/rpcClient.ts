@@ -10,8 +10,8 @@ import type { RpcClientError } from "effect/rpc/RpcClientError"
 import type { FromClientEncoded, FromServerEncoded, RequestEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
 import type { Address } from "../../Address.ts"
-import type { End } from "../../node/Connection.ts"
-import { Kernel, type KernelConnection } from "../../node/kernel.ts"
+import type { Connection, End } from "../../node/Connection.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import * as CallErrors from "./callErrors.ts"
 import * as Notices from "./notices.ts"
 import { encode, maxSize, purposeOf, tooLarge } from "./rpcConnection.ts"
@@ -26,7 +26,7 @@ interface OpenRequest extends CallErrors.Call {
 
 /** The state of the client on one connection. */
 interface Session {
-  readonly connection: KernelConnection
+  readonly connection: Connection
   readonly parser: RpcSerialization.Parser
   /** The open requests, by their ids. */
   readonly requests: Map<string | number, OpenRequest>
@@ -46,7 +46,7 @@ type Reset = (problem: string) => Effect.Effect<void>
 
 const makeProtocol = (member: string, endpoint: string) =>
   RpcClient.Protocol.make(Effect.fnUntraced(function*(respond, clientIds) {
-    const node = yield* Kernel
+    const node = yield* LocalNode
     const serialization = yield* RpcSerialization.RpcSerialization
     let current: Session | undefined
 
@@ -115,7 +115,7 @@ const makeProtocol = (member: string, endpoint: string) =>
 
     const connect = (address: Address): Session => {
       const requests: Session["requests"] = new Map()
-      const connection: KernelConnection = node.connectUnsafe(
+      const connection: Connection = node.connectUnsafe(
         { id: member, address },
         purposeOf(endpoint),
         {

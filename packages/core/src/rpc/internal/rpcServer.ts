@@ -10,8 +10,8 @@ import * as Queue from "effect/Queue"
 import { constEof, type FromClientEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
 import * as RpcServer from "effect/rpc/RpcServer"
-import type { Handlers } from "../../node/Connection.ts"
-import { Kernel, type KernelConnection } from "../../node/kernel.ts"
+import type { Connection, Handlers } from "../../node/Connection.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import { EndpointTaken, fail } from "../errors.ts"
 import * as Notices from "./notices.ts"
 import { encode, maxSize, purposeOf, tooLarge } from "./rpcConnection.ts"
@@ -20,7 +20,7 @@ import type { RunningCalls } from "./runningCalls.ts"
 export const callerHeader = "gossip-caller"
 
 interface Client {
-  readonly connection: KernelConnection
+  readonly connection: Connection
   readonly parser: RpcSerialization.Parser
   /**
    * The ids of the calls with the option `discard` (the caller wants no result) whose handlers have not started yet.
@@ -95,7 +95,7 @@ export const make = (endpoint: string, group?: Group) =>
 
 const makeProtocol = (endpoint: string, group: Group | undefined) =>
   RpcServer.Protocol.make(Effect.fnUntraced(function*(onRequest) {
-    const node = yield* Kernel
+    const node = yield* LocalNode
     const serialization = yield* RpcSerialization.RpcSerialization
     const disconnects = yield* Queue.unbounded<number>()
     const clients = new Map<number, Client>()
@@ -140,7 +140,7 @@ const makeProtocol = (endpoint: string, group: Group | undefined) =>
       yield* onRequest(discardId(id), constEof)
     })
 
-    const accept = (connection: KernelConnection): Handlers => {
+    const accept = (connection: Connection): Handlers => {
       const id = nextId++
       const parser = serialization.makeUnsafe()
       const client: Client = { connection, parser, unstarted: new Set(), unanswered: new Map(), accepted: 0 }

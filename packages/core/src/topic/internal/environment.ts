@@ -8,11 +8,11 @@
 import type { Limits } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
 import type { LowerLayer } from "../../broadcast/upperLayer.ts"
-import type { KernelContext } from "../../node/kernel.ts"
+import type { ProtocolContext } from "../../node/Protocol.ts"
 import type { Message } from "./messages.ts"
 
 export interface Environment {
-  readonly context: KernelContext<Message>
+  readonly context: ProtocolContext<Message>
   readonly options: Options
   readonly broadcast: LowerLayer
 }

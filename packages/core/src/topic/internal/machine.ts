@@ -36,8 +36,7 @@ import type { Address } from "../../Address.ts"
 import * as Broadcast from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
 import type { UpperLayer } from "../../broadcast/upperLayer.ts"
-import type { KernelContext, KernelMachine, KernelProtocol } from "../../node/kernel.ts"
-import type { MemberChange, Sender } from "../../node/Protocol.ts"
+import type { Machine, MemberChange, Protocol, ProtocolContext, Sender } from "../../node/Protocol.ts"
 import { concat, lossMarker, readHeader, writeHeader } from "./batch.ts"
 import type { Environment, GapCause, Options } from "./environment.ts"
 import { Logs } from "./log.ts"
@@ -62,7 +61,7 @@ interface SavedState {
   readonly outages: Outages
 }
 
-export class TopicMachine implements KernelMachine<Message>, UpperLayer {
+export class TopicMachine implements Machine<Message>, UpperLayer {
   readonly broadcast: Broadcast.BroadcastMachine
   readonly outbox: Outbox
   readonly #environment: Environment
@@ -74,16 +73,16 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   #isWatchingOutages = false
 
   constructor(
-    context: KernelContext<Message>,
+    context: ProtocolContext<Message>,
     broadcastOptions: Broadcast.Options,
     options: Options,
     saved?: SavedState
   ) {
     // the casts are safe, because the broadcast machine sends only its own messages, and checks the tag of each
     // response
-    const broadcastContext = context as KernelContext<Broadcast.Message>
+    const broadcastContext = context as ProtocolContext<Broadcast.Message>
     this.broadcast = new Broadcast.BroadcastMachine(broadcastContext, broadcastOptions, this, saved?.broadcast)
-    this.#environment = { context: context as KernelContext<Topic.Message>, options, broadcast: this.broadcast }
+    this.#environment = { context: context as ProtocolContext<Topic.Message>, options, broadcast: this.broadcast }
     this.outbox = saved?.outbox ?? new Outbox()
     this.#publisher = new Publisher(
       this.#environment,
@@ -339,7 +338,7 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
 export const makeProtocol = (
   broadcastOptions: Broadcast.Options,
   options: Options
-): KernelProtocol<Message, TopicMachine> => ({
+): Protocol<Message, TopicMachine> => ({
   ...Broadcast.routing,
   name: "broadcast",
   messages: Message,

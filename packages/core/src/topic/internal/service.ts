@@ -17,8 +17,7 @@ import { Reader } from "../../internal/bytes.ts"
 import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
 import { secretBytes } from "../../internal/secretBytes.ts"
 import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
-import { Kernel } from "../../node/kernel.ts"
-import type { LocalNode } from "../../node/LocalNode.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import { maxHeaderSize } from "./batch.ts"
 import type { Subscription } from "./environment.ts"
 import { makeProtocol } from "./machine.ts"
@@ -59,7 +58,7 @@ export const BroadcastWithTopics = Broadcast as unknown as Context.Service<Broad
 const minNackDelay = 100
 
 const make = Effect.fnUntraced(function*(settings: Settings) {
-  const { maxDetectionTime } = yield* Kernel
+  const { maxDetectionTime } = yield* LocalNode
   const session = new Reader(yield* secretBytes(4)).uint32()
   const subscriptions = new Map<string, Subscription>()
   // Send no nacks (requests for missing batches) if anti-entropy is off, because such an application wants no repairs

@@ -13,8 +13,7 @@ import { uniform } from "../../../src/broadcast/PeerSelection.ts"
 import type { Host, Rumor, Strategy, StrategyInstance } from "../../../src/broadcast/Strategy.ts"
 import { Timers } from "../../../src/internal/timers.ts"
 import { MemberList } from "../../../src/node/internal/link/memberList.ts"
-import type { KernelMachine } from "../../../src/node/kernel.ts"
-import type { MemberChange, Peer, RandomSource } from "../../../src/node/Protocol.ts"
+import type { Machine, MemberChange, Peer, RandomSource } from "../../../src/node/Protocol.ts"
 import { generator } from "../../support/generator.ts"
 import * as Support from "../../support/harness.ts"
 import { decode, encode, encodeMessage, type Message } from "../../support/wire.ts"
@@ -105,7 +104,7 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor" | "antiEntro
 }
 
 export class Lab extends Support.Harness {
-  override readonly machine: BroadcastMachine & KernelMachine<BroadcastMessage>
+  override readonly machine: BroadcastMachine & Machine<BroadcastMessage>
   readonly topics: Map<string, Strategy>
   readonly #fromAnyone: ReadonlyArray<string>
   delivered: Array<Rumor> = []

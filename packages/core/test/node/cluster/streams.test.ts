@@ -2,11 +2,12 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { constVoid } from "effect/Function"
-import { Kernel, type KernelMachine } from "../../../src/node/kernel.ts"
+import { LocalNode } from "../../../src/node/LocalNode.ts"
+import type { Machine } from "../../../src/node/Protocol.ts"
 
 const Piece = Schema.TaggedStruct("Piece", {})
 
-interface Pieces extends KernelMachine<typeof Piece.Type> {
+interface Pieces extends Machine<typeof Piece.Type> {
   readonly send: (size: number) => void
 }
 
@@ -16,7 +17,7 @@ it.simulation(
   (sim) =>
     Effect.gen(function*() {
       const sizes: Array<number | undefined> = []
-      const attach = Kernel.use((node) =>
+      const attach = LocalNode.use((node) =>
         node.attach<typeof Piece.Type, Pieces>({
           name: "pieces",
           messages: Schema.Union([Piece]),

@@ -6,7 +6,7 @@ import * as GossipMetrics from "../../../src/internal/metrics.ts"
 import type { DirectoryContext } from "../../../src/node/directory.ts"
 import { headerSize } from "../../../src/node/internal/frame.ts"
 import { encodeMessage } from "../../../src/node/internal/link/messages.ts"
-import { Kernel } from "../../../src/node/kernel.ts"
+import { LocalNode } from "../../../src/node/LocalNode.ts"
 import * as ReplicatedMap from "../../../src/replication/ReplicatedMap.ts"
 import { overhead } from "../../../src/transport/internal/sealing/sessions.ts"
 import * as SealedTransport from "../../../src/transport/SealedTransport.ts"
@@ -100,7 +100,7 @@ describe("a sealed datagram", () => {
         const senders: Array<string | undefined> = []
         const Hello = Schema.Union([Schema.TaggedStruct("TestHello", {})])
         const attach = (start: (send: (to: Address) => void) => void) =>
-          Kernel.use((node) =>
+          LocalNode.use((node) =>
             node.attach({
               name: "test",
               messages: Hello,
@@ -210,7 +210,7 @@ describe("a stranger that poses as the NAT of a member", () => {
         const [n0, n1, n2] = [addressOf(sim, "n0"), addressOf(sim, "n1"), addressOf(sim, "n2")]
         const stranger = yield* addStranger(sim)
         let isMissing = (_: Address) => true
-        const node = yield* sim.on("n0", Kernel)
+        const node = yield* sim.on("n0", LocalNode)
         // attach a protocol only to get at the link layer's list of missing peers
         yield* sim.on(
           "n0",
@@ -240,7 +240,7 @@ describe("a sealed connection", () => {
         yield* sim.start("n2", { id: "n1" })
         const n1 = addressOf(sim, "n1")
         router.targetOf = (to) => to === n1 ? addressOf(sim, "n2") : to
-        const node = yield* sim.on("n0", Kernel)
+        const node = yield* sim.on("n0", LocalNode)
         let problem = ""
         node.connectUnsafe({ id: "n1", address: n1 }, "control", {
           onData: () => Effect.void,

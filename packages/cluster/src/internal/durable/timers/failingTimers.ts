@@ -2,7 +2,7 @@
  * Tracks the timers that keep failing. Computes the pause before their next attempt, and reports the problem
  * `TimersFail` in the status of the node.
  */
-import type { KernelStatus } from "@effect-gossip/core/internal"
+import type { Status } from "@effect-gossip/core/node/Status"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { monotonicNow } from "../../monotonicNow.ts"
@@ -30,7 +30,7 @@ export interface Failure {
   readonly nextAttempt: number
 }
 
-export const make = Effect.fnUntraced(function*(node: { id: string; status: KernelStatus } | undefined) {
+export const make = Effect.fnUntraced(function*(node: { id: string; status: Status["Service"] } | undefined) {
   const clock = yield* Clock
   /** The failures by name. A name is the id of a timer, or the key of an entity that fails to load. */
   const entries = new Map<string, Failure>()

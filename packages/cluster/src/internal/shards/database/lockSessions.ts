@@ -9,9 +9,9 @@
  * recovery would free the locks at the first error or timeout. After one failed attempt to connect, it would also wait
  * for a third of `shardLockExpiration`.
  */
-import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Status } from "@effect-gossip/core/node/Status"
 import * as Clock from "effect/Clock"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
@@ -57,7 +57,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
   let isShared = false
 
   const message = `This node hosts no entities, because ${SharedSessions.problem}.`
-  yield* (yield* KernelStatus).addProblems(
+  yield* (yield* Status).addProblems(
     { kind: "SharedSessions", severity: "Error" },
     () => isShared ? [{ nodes: [node], message, remedy: `${SharedSessions.remedy}.` }] : []
   )

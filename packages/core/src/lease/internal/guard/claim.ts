@@ -1,6 +1,6 @@
 /**
  * A claim tells other nodes which lease store a node uses. The node publishes it as an announcement: a named value in
- * its answer to `Kernel.queryNodeInfo`, which other nodes can read before they join. A node that claims another store
+ * its answer to `LocalNode.queryNodeInfo`, which other nodes can read before they join. A node that claims another store
  * is called a rival. `storeGuard.ts` describes the check for rivals.
  */
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
@@ -8,7 +8,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
 import { Incarnation } from "../../../internal/fields.ts"
-import type { Answer } from "../../../node/kernel.ts"
+import type { Answer } from "../../../node/LocalNode.ts"
 
 /** The name of the announcement. */
 export const claimName = "effect-gossip/leases"

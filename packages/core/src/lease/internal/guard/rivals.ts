@@ -11,7 +11,7 @@
  * yielded or is active. This is Burns's algorithm for mutual exclusion.
  */
 import type { Address } from "../../../Address.ts"
-import type { Answer } from "../../../node/kernel.ts"
+import type { Answer } from "../../../node/LocalNode.ts"
 import { type Claim, claimOf } from "./claim.ts"
 
 /**

@@ -27,7 +27,7 @@ import type { Address } from "../../../Address.ts"
 import { askInWaves, shuffled } from "../../../internal/hedgedRequests.ts"
 import { monotonicMillis } from "../../../internal/monotonicTime.ts"
 import { Lifecycle } from "../../../lifecycle/Lifecycle.ts"
-import { type Answer, Kernel, noAnswer } from "../../../node/kernel.ts"
+import { type Answer, LocalNode } from "../../../node/LocalNode.ts"
 import { Readiness } from "../../../node/Readiness.ts"
 import type { StoreClient } from "../store/storeClient.ts"
 import { type Claim, claimName, claimOf, encodeClaim } from "./claim.ts"
@@ -54,12 +54,12 @@ const wrongLeases = { kind: "WrongLeases", severity: "Error" } as const
 
 /** Asks the known rivals, the members and the seeds for their claims, and then the rivals that these claims name. */
 const collectClaims = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const answers = new Map<Address, Answer>()
   const ask = (address: Address) =>
     node.queryNodeInfo(address).pipe(
       Effect.timeout(answerTimeout),
-      Effect.orElseSucceed(() => noAnswer),
+      Effect.orElseSucceed((): Answer => ({ _tag: "TimedOut" })),
       Effect.tap((answer) => Effect.sync(() => answers.set(address, answer)))
     )
   const askAll = (addresses: ReadonlyArray<Address>) => {
@@ -85,7 +85,7 @@ const collectClaims = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>
 
 /** Runs one check. Returns the reason why this node must not become active, or `undefined` if there is none. */
 const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const hadJoined = (yield* Lifecycle).hasJoined()
   const { answers, hadMembers, hasActive } = yield* collectClaims(rivals.known)
   const mustAnswer = (address: Address) => !hasActive && node.members.hasAddress(address)
@@ -101,7 +101,7 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
 
 /** Repeats the check of an active node at growing intervals, until it finds a rival to which it must yield. */
 const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number, duration: number) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   let hasRival = false
   const diagnosis = { ...wrongLeases, remedy: "Stop one of the two groups of nodes", isActive: () => hasRival }
   yield* Effect.addFinalizer(() =>
@@ -128,7 +128,7 @@ const notJoined: Obstacle = { state: "Waiting", reason: "this node has not joine
 
 /** Wraps a client, so that it takes and extends leases only while this node is `Active`. */
 export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: number) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const clock = yield* Clock.Clock
   const lifecycle = yield* Lifecycle
   const readiness = yield* Readiness

@@ -31,7 +31,7 @@ import * as Random from "effect/Random"
 import { ReportDefect } from "../../../internal/defects.ts"
 import { monotonicMillis } from "../../../internal/monotonicTime.ts"
 import { makeWarn } from "../../../internal/warnings.ts"
-import { Kernel } from "../../../node/kernel.ts"
+import { LocalNode } from "../../../node/LocalNode.ts"
 import { fail, type LeaseError, LeaseStoreFailed } from "../../errors.ts"
 import type { LeaseStore } from "../../LeaseStore.ts"
 import type { LastRun } from "../cron/lastRun.ts"
@@ -103,7 +103,7 @@ export const make = Effect.fnUntraced(function*(
   { duration, lastToken, store }: Settings,
   onChange: (change: Change) => void
 ) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const clock = yield* Clock.Clock
   const warnAbout = yield* makeWarn({ node: node.id })
   const times = timesOf(duration)

@@ -4,7 +4,7 @@
  * Many members can change at once, for example when this node joins a large cluster. In this case, only the first
  * changes get a line each. A summary line counts the remaining changes.
  */
-import type { KernelContext } from "../../../node/kernel.ts"
+import type { ProtocolContext } from "../../../node/Protocol.ts"
 import type { MemberUpdate } from "../messages.ts"
 import type { Message } from "../protocol.ts"
 import type { Member } from "../table/member.ts"
@@ -29,13 +29,13 @@ type Tag = keyof typeof verbs
 const isLogged = (tag: string): tag is Tag => tag in verbs
 
 export class MemberLog {
-  readonly #context: KernelContext<Message>
+  readonly #context: ProtocolContext<Message>
   #lines = 0
   #since = -Infinity
   /** Number of changes that did not get a line of their own, for each kind of change. */
   #rest = new Map<Tag, number>()
 
-  constructor(context: KernelContext<Message>) {
+  constructor(context: ProtocolContext<Message>) {
     this.#context = context
   }
 

@@ -9,7 +9,7 @@
 import { describeAbsence, maxSuspicion } from "../../../internal/absence.ts"
 import { shorten } from "../../../internal/binary.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
-import type { Kernel } from "../../../node/kernel.ts"
+import type { LocalNode } from "../../../node/LocalNode.ts"
 import type { Part } from "../../../node/Status.ts"
 import { isLive, type Member } from "../table/member.ts"
 import { unpackSections } from "../table/metadataSections.ts"
@@ -34,7 +34,7 @@ const toRow = ({ address, id, metadata, status, zone }: Member) => {
 }
 
 export class MembersStatus {
-  readonly #node: Kernel
+  readonly #node: LocalNode["Service"]
   readonly #now: () => number
   readonly #startedAt: number
   readonly #departed = new RecentMap<string, true>(maxDeparted)
@@ -54,7 +54,7 @@ export class MembersStatus {
    * @param now reads the monotonic clock, in milliseconds
    * @param startedAt the Unix time at which this node has started, in milliseconds
    */
-  constructor(node: Kernel, now: () => number, startedAt: number) {
+  constructor(node: LocalNode["Service"], now: () => number, startedAt: number) {
     this.#node = node
     this.#now = now
     this.#startedAt = startedAt

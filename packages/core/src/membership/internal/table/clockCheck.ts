@@ -6,7 +6,7 @@
  * (`MAX_GENERATION_DIFFERENCE`).
  */
 import * as DateTime from "effect/DateTime"
-import type { KernelContext } from "../../../node/kernel.ts"
+import type { DirectoryContext } from "../../../node/directory.ts"
 import type { MemberUpdate } from "../messages.ts"
 import type { Message } from "../protocol.ts"
 
@@ -17,7 +17,7 @@ export const maxAhead = 365 * 24 * 60 * 60 * 1000
 const utc = (millis: number): string => DateTime.formatIso(DateTime.makeUnsafe(millis)).replace(/\.\d+Z$/, "Z")
 
 export class ClockCheck {
-  readonly #context: KernelContext<Message>
+  readonly #context: DirectoryContext<Message>
   /**
    * Difference between Unix time and the monotonic clock of the node. This difference never decreases, even if the wall
    * clock is set back.
@@ -27,7 +27,7 @@ export class ClockCheck {
   #presentOffset: number
   #hasWarned = false
 
-  constructor(context: KernelContext<Message>) {
+  constructor(context: DirectoryContext<Message>) {
     this.#context = context
     this.#presentOffset = context.wallClock - context.now
     this.#offset = this.#presentOffset

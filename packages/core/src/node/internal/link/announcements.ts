@@ -1,11 +1,11 @@
 /**
  * Stores the announcements of a node. An announcement is a small named value that other nodes can read without joining
- * the cluster. The node adds all of them to its answer when a peer asks who it is (`Kernel.queryNodeInfo`).
+ * the cluster. The node adds all of them to its answer when a peer asks who it is (`LocalNode.queryNodeInfo`).
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import type { ReportDefect } from "../../../internal/defects.ts"
-import type { Kernel } from "../../kernel.ts"
+import type { LocalNode } from "../../LocalNode.ts"
 import type { Warn } from "../../Status.ts"
 import { type Announcement, announcementLimits as limits } from "./handshakeMessages.ts"
 
@@ -21,7 +21,7 @@ export const make = (warn: Warn, reportDefect: ReportDefect) => {
     return Effect.void
   }
 
-  const announce: Kernel["announce"] = (name, read) =>
+  const announce: LocalNode["Service"]["announce"] = (name, read) =>
     Effect.acquireRelease(Effect.suspend(() => add(name, read)), () => Effect.sync(() => readers.delete(name)))
 
   const readAll = (): Array<Announcement> =>

@@ -20,7 +20,7 @@ import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
 import * as Socket from "effect/socket/Socket"
 import type * as Public from "../../Connection.ts"
-import type { Answer } from "../../kernel.ts"
+import type { Answer } from "../../LocalNode.ts"
 import type { Peer } from "../../Protocol.ts"
 import type { Welcome } from "./handshakeMessages.ts"
 import { type LinkRecord, recordHeader, recordHeaderSize, RecordReader, RecordType } from "./records.ts"
@@ -46,7 +46,7 @@ export const empty = new Uint8Array(0)
 export interface Remote extends Peer {
   /**
    * The peer's answer in the handshake. Present only if this node has connected to an address without expecting a
-   * certain name there, as `Kernel.queryNodeInfo` does.
+   * certain name there, as `LocalNode.queryNodeInfo` does.
    */
   readonly welcome?: typeof Welcome.Type
 }

@@ -41,7 +41,7 @@ export const Proof = Schema.TaggedStruct("Proof", {
 })
 
 /**
- * The limits for announcements, which are the named values from `Kernel.announce`. `size` is the maximum size of one
+ * The limits for announcements, which are the named values from `LocalNode.announce`. `size` is the maximum size of one
  * value, in bytes.
  */
 export const announcementLimits = { count: 16, nameLength: 64, size: 4096 }

@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import { constTrue } from "effect/Function"
 import type { Address } from "../../../Address.ts"
-import { type Answer, noAnswer } from "../../kernel.ts"
+import type { Answer } from "../../LocalNode.ts"
 import { type Connection, type End, ended, type Remote } from "./connection.ts"
 import type { Connections } from "./connections.ts"
 import { inquiryPurpose } from "./handshake.ts"
@@ -32,6 +32,6 @@ const answerOf = (address: Address, remote: Remote | undefined, { kind, mismatch
     const byName = new Map(announcements.map(({ name, value }) => [name, value]))
     return { _tag: "Accepted", address, id: remote.id, isReady: ready, announcements: byName }
   }
-  if (kind === "TimedOut") return noAnswer
+  if (kind === "TimedOut") return { _tag: "TimedOut" }
   return mismatch === undefined ? { _tag: "Absent" } : { _tag: "Refused", address, problem, ...mismatch }
 }

@@ -1,8 +1,8 @@
 /** The connections between members that `LocalNode.serve` and `LocalNode.connect` provide. */
 import * as Effect from "effect/Effect"
-import type { Handlers } from "../../Connection.ts"
+import type { Connection, Handlers } from "../../Connection.ts"
 import { fail, PurposeTaken } from "../../errors.ts"
-import type { Kernel, KernelConnection } from "../../kernel.ts"
+import type { LocalNode } from "../../LocalNode.ts"
 import type { LiveMembers, Peer } from "../../Protocol.ts"
 import type * as Link from "./connection.ts"
 import { ended } from "./connection.ts"
@@ -13,7 +13,7 @@ import { RecordType } from "./records.ts"
 /** Time between two checks whether an opener has become a live member, in milliseconds. */
 const memberInterval = 100
 
-const toPublic = (link: Link.Connection, peer: Peer): KernelConnection => {
+const toPublic = (link: Link.Connection, peer: Peer): Connection => {
   const writeUnsafe = (bytes: Uint8Array) => link.send(RecordType.Data, bytes)
   return {
     peer,
@@ -35,7 +35,7 @@ export const make = (
   self: Peer,
   members: LiveMembers,
   connections: Connections
-): Pick<Kernel, "serve" | "connect" | "connectUnsafe"> => {
+): Pick<LocalNode["Service"], "serve" | "connect" | "connectUnsafe"> => {
   const isMember = ({ address, id }: Peer) => (id === self.id ? self : members.get(id))?.address === address
 
   const toLink = (link: () => Link.Connection, handlers: Handlers): Link.Handlers => {
@@ -53,7 +53,7 @@ export const make = (
     }
   }
 
-  const connectUnsafe = ({ address, id }: Peer, purpose: string, handlers: Handlers): KernelConnection => {
+  const connectUnsafe = ({ address, id }: Peer, purpose: string, handlers: Handlers): Connection => {
     const link: Link.Connection = connections.open({ address, name: id, purpose }, toLink(() => link, handlers))
     return toPublic(link, { address, id })
   }

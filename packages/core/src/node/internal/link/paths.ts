@@ -42,7 +42,7 @@
  */
 import { type Address, parts } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
-import type { KernelContext } from "../../kernel.ts"
+import type { ProtocolContext } from "../../Protocol.ts"
 import type { Diagnosis } from "../../Status.ts"
 import { headerSize } from "../frame.ts"
 import { encodeMessage, type Message, type PathAck, type PathProbe } from "./messages.ts"
@@ -172,7 +172,7 @@ class Path {
 }
 
 type Context = Pick<
-  KernelContext<Message>,
+  ProtocolContext<Message>,
   "address" | "now" | "random" | "send" | "setTimer" | "drop" | "log" | "warn"
 >
 

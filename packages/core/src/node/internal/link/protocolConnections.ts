@@ -1,7 +1,7 @@
 /**
  * Carries the requests of the protocols, their streamed messages, and the frames that cannot travel in datagrams.
  *
- * A streamed message is a one-way message that a protocol sends over a connection on purpose (`KernelContext.stream`).
+ * A streamed message is a one-way message that a protocol sends over a connection on purpose (`ProtocolContext.stream`).
  * A frame is the content of a datagram. It uses a connection only if datagrams do not reach the peer.
  *
  * A node has two connections to a peer: `control` for probes and votes, and `bulk` for everything that can be large. So

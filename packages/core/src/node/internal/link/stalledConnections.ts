@@ -22,8 +22,7 @@
  *   failures, because a tunnel that drops large packets still passes the small ones of the handshake.
  */
 import { type Address, parts } from "../../../Address.ts"
-import type { KernelContext } from "../../kernel.ts"
-import type { LiveMembers, Peer } from "../../Protocol.ts"
+import type { LiveMembers, Peer, ProtocolContext } from "../../Protocol.ts"
 import type { Message, PathAck } from "./messages.ts"
 
 // All times are in milliseconds.
@@ -64,7 +63,7 @@ interface Series {
   readonly probes: Array<{ readonly nonce?: number; isAnswered: boolean }>
 }
 
-type Context = Pick<KernelContext<Message>, "address" | "now" | "send" | "setTimer" | "warn">
+type Context = Pick<ProtocolContext<Message>, "address" | "now" | "send" | "setTimer" | "warn">
 
 export class StalledConnections {
   readonly #context: Context

@@ -15,8 +15,7 @@
  */
 import { randomUint32 } from "../../../internal/hash.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
-import type { KernelContext, KernelMachine, KernelProtocol } from "../../../node/kernel.ts"
-import type { MemberChange, Peer, Sender } from "../../../node/Protocol.ts"
+import type { Machine, MemberChange, Peer, Protocol, ProtocolContext, Sender } from "../../../node/Protocol.ts"
 import { Measurement, timeLimit, type Times } from "./measurement.ts"
 import { type CanaryQuery, type CanaryReply, Message, packCanary, unpackCanary } from "./messages.ts"
 import { summarize, type Summary } from "./summary.ts"
@@ -54,8 +53,8 @@ interface Received {
   readonly arrivedAt: number
 }
 
-export class PropagationMachine implements KernelMachine<Message> {
-  readonly #context: KernelContext<Message>
+export class PropagationMachine implements Machine<Message> {
+  readonly #context: ProtocolContext<Message>
   readonly #options: Options
   readonly #received = new RecentMap<string, Received>(maxOrigins)
   #running: Measurement | undefined
@@ -64,7 +63,7 @@ export class PropagationMachine implements KernelMachine<Message> {
   /** The time of the last periodic canary from a node with a lower name, which is one that sorts before this node's. */
   #outrankedAt = -Infinity
 
-  constructor(context: KernelContext<Message>, options: Options) {
+  constructor(context: ProtocolContext<Message>, options: Options) {
     this.#context = context
     this.#options = options
   }
@@ -188,7 +187,7 @@ export class PropagationMachine implements KernelMachine<Message> {
   }
 }
 
-export const makeProtocol = (options: Options): KernelProtocol<Message, PropagationMachine> => ({
+export const makeProtocol = (options: Options): Protocol<Message, PropagationMachine> => ({
   name: "propagation",
   messages: Message,
   probes: ["CanaryQuery"],

@@ -3,8 +3,7 @@
  * now queries each member until it knows when the canary has arrived there. `machine.ts` shows the messages.
  */
 import { randomUint32 } from "../../../internal/hash.ts"
-import type { KernelContext } from "../../../node/kernel.ts"
-import type { Peer, Timer } from "../../../node/Protocol.ts"
+import type { Peer, ProtocolContext, Timer } from "../../../node/Protocol.ts"
 import { Arrival } from "./arrival.ts"
 import type { CanaryReply, Message } from "./messages.ts"
 
@@ -39,7 +38,7 @@ interface Subject {
 /** Collects the times at which one canary of this node has reached the members. */
 export class Measurement {
   readonly canary: number
-  readonly #context: KernelContext<Message>
+  readonly #context: ProtocolContext<Message>
   readonly #onDone: (times: Times) => void
   readonly #startedAt: number
   readonly #subjects = new Map<string, Subject>()
@@ -47,7 +46,7 @@ export class Measurement {
   readonly #open = new Set<Subject>()
   #timer: Timer | undefined
 
-  constructor(context: KernelContext<Message>, canary: number, onDone: (times: Times) => void) {
+  constructor(context: ProtocolContext<Message>, canary: number, onDone: (times: Times) => void) {
     this.canary = canary
     this.#context = context
     this.#onDone = onDone

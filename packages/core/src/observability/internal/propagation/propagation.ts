@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import { Broadcast } from "../../../broadcast/Broadcast.ts"
-import { Kernel } from "../../../node/kernel.ts"
+import { LocalNode } from "../../../node/LocalNode.ts"
 import * as Status from "../../../node/Status.ts"
 import * as PropagationMetrics from "../../metrics.ts"
 import { Propagation } from "../../Propagation.ts"
@@ -20,7 +20,7 @@ export const layer = ({ canaryInterval }: { readonly canaryInterval: number }) =
   Layer.effect(
     Propagation,
     Effect.gen(function*() {
-      const node = yield* Kernel
+      const node = yield* LocalNode
       const broadcast = yield* Broadcast
       const status = yield* Status.Status
       const context = yield* Effect.context<never>()

@@ -3,7 +3,7 @@
  * members' clocks if those show that the wall clock is wrong (`memberClocks.ts`).
  */
 import { ahead, maxCounter, next } from "../../../internal/hybridLogicalClock.ts"
-import type { KernelContext } from "../../../node/kernel.ts"
+import type { ProtocolContext } from "../../../node/Protocol.ts"
 import type { Members } from "../members.ts"
 import type { Message } from "../messages.ts"
 import { MemberClocks } from "./memberClocks.ts"
@@ -13,10 +13,10 @@ export class ReplicaClock {
   readonly members: MemberClocks
   /** The latest time that this node has given to a write, or has received. */
   last: Time
-  readonly #node: KernelContext<Message>
+  readonly #node: ProtocolContext<Message>
   readonly #maxSkew: number
 
-  constructor(node: KernelContext<Message>, members: Members, maxSkew: number, last: Time) {
+  constructor(node: ProtocolContext<Message>, members: Members, maxSkew: number, last: Time) {
     this.#node = node
     this.#maxSkew = maxSkew
     this.members = new MemberClocks(members, node.wallClock - node.now, node.now, maxSkew)

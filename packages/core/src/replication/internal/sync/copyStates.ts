@@ -11,8 +11,7 @@
  */
 import { Writer } from "../../../internal/bytes.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
-import type { KernelContext } from "../../../node/kernel.ts"
-import type { Peer } from "../../../node/Protocol.ts"
+import type { Peer, ProtocolContext } from "../../../node/Protocol.ts"
 import { summaryOf } from "../antiEntropy/antiEntropy.ts"
 import type { CollectionState } from "../collection/collectionState.ts"
 import { packTime } from "../collection/encoding.ts"
@@ -30,7 +29,7 @@ const maxUnanswered = 4096
 export class CopyStates {
   /** Returns the state of this node's copy, without a digest. */
   readonly own: (name: string) => CopyState
-  readonly #node: KernelContext<Message>
+  readonly #node: ProtocolContext<Message>
   /** Returns a collection, unless the node is still loading it. */
   readonly #loaded: (name: string) => CollectionState | undefined
   /** The callback of the last unanswered `ReplicaStateQuery`, by collection and member. */
@@ -39,7 +38,7 @@ export class CopyStates {
   readonly #waiting = new Map<string, Array<Question>>()
 
   constructor(
-    node: KernelContext<Message>,
+    node: ProtocolContext<Message>,
     loaded: (name: string) => CollectionState | undefined,
     own: CopyStates["own"] = () => ({ copy: "Synced", isLeaving: false })
   ) {

@@ -12,7 +12,7 @@ import { shorten } from "../../../internal/binary.ts"
 import type { Ended, GaveUp, GossipError } from "../../../internal/errors.ts"
 import { Subscriptions } from "../../../internal/subscription.ts"
 import { unreadableData } from "../../../internal/unreadableData.ts"
-import type { Kernel } from "../../../node/kernel.ts"
+import type { LocalNode } from "../../../node/LocalNode.ts"
 import { channelKey, hasLossMarker, splitBatch } from "../batch.ts"
 import type { GapCause } from "../environment.ts"
 import type * as Element from "./element.ts"
@@ -21,7 +21,7 @@ import type { Payloads } from "./payloads.ts"
 
 export interface Options<A> extends Omit<Limits, "onDrop"> {
   readonly topic: string
-  readonly node: Pick<Kernel, "drop" | "warn">
+  readonly node: Pick<LocalNode["Service"], "drop" | "warn">
   readonly decode: Payloads<A>["decode"]
   /** The clock of `Rumor.localPublishTime`. */
   readonly now: () => number
