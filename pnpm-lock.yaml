@@ -98,6 +98,9 @@ importers:
       '@effect-gossip/dashboard':
         specifier: workspace:*
         version: link:packages/dashboard
+      '@effect-gossip/lease':
+        specifier: workspace:*
+        version: link:packages/lease
       '@effect-gossip/node':
         specifier: workspace:*
         version: link:packages/node
@@ -188,6 +191,9 @@ importers:
       '@effect-gossip/dashboard':
         specifier: workspace:^
         version: link:../packages/dashboard
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../packages/lease
       '@effect-gossip/node':
         specifier: workspace:^
         version: link:../packages/node
@@ -252,6 +258,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../packages/core
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../packages/lease
       '@effect-gossip/node':
         specifier: workspace:^
         version: link:../packages/node
@@ -328,6 +337,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../lease
       '@effect-gossip/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -426,11 +438,29 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
 
+  packages/lease:
+    devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
   packages/node:
     devDependencies:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../lease
       '@effect-gossip/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -468,6 +498,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../lease
       '@effect-gossip/node':
         specifier: workspace:^
         version: link:../node
@@ -546,6 +579,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../lease
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)

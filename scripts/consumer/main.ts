@@ -19,6 +19,7 @@ import * as Command from "./command.ts"
 import * as Install from "./install.ts"
 import * as Promises from "./promises.ts"
 import { readmes } from "./readmes.ts"
+import * as Typings from "./typings.ts"
 
 const tool = (file: string) => fromTool("consumer", file)
 
@@ -78,6 +79,9 @@ const program = Effect.gen(function*() {
     "found AGENTS.md in each package",
     Effect.forEach(packages, (name) => fs.access(Path.join(installed, name, "AGENTS.md")))
   )
+
+  yield* step("found no hidden member in the typings", Typings.checkHiddenMembers(installed))
+  yield* step("compiled the samples of the guides against these typings", Typings.checkSamples)
 
   const compilerOptions = { module: "nodenext", strict: true, noEmit: true, skipLibCheck: false }
   yield* write(project, "tsconfig.json", JSON.stringify({ compilerOptions }))

@@ -21,10 +21,11 @@ const resolve = (file: string, specifier: string): string =>
 // -----------------------------------------------------------------------------
 
 const core = ["effect", "@effect-gossip/core"]
+const withLease = [...core, "@effect-gossip/lease"]
 
 /** The packages that each file of `@effect-gossip/promises` may import. */
 const promises = [
-  ...core,
+  ...withLease,
   "@effect-gossip/node",
   "@effect-gossip/services",
   "@msgpack/msgpack",
@@ -35,11 +36,12 @@ const promises = [
 /** The packages that a file may import. The first pattern that matches its path applies. */
 const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArray<string>]> = [
   [/^packages\/core\/src\//, ["effect", "@noble"]],
-  [/^packages\/testkit\/src\/Vitest\.ts/, [...core, "@effect/vitest", "vitest", "@effect/platform-node"]],
-  [/^packages\/testkit\/src\/(internal\/)?\w+Suite\b/, [...core, "@effect/vitest"]],
-  [/^packages\/(testkit|services)\/src\//, core],
+  [/^packages\/testkit\/src\/Vitest\.ts/, [...withLease, "@effect/vitest", "vitest", "@effect/platform-node"]],
+  [/^packages\/testkit\/src\/(internal\/)?\w+Suite\b/, [...withLease, "@effect/vitest"]],
+  [/^packages\/testkit\/src\//, withLease],
+  [/^packages\/(lease|services)\/src\//, core],
   [/^packages\/node\/src\//, [
-    ...core,
+    ...withLease,
     "@effect-gossip/transport-udp",
     "@effect/platform-node",
     "@effect/sql-pg",
@@ -59,11 +61,11 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
   [/^packages\/transport-udp\/src\//, [...core, "@effect/platform-node", "node"]],
   // only a clone runs the bundler: see `packages/dashboard/src/internal/page.ts`
   [/^packages\/dashboard\/src\//, [...core, "rolldown", "node:crypto", "node:fs", "node:url"]],
-  [/^packages\/cluster\/src\//, [...core, "@effect-gossip/testkit"]],
+  [/^packages\/cluster\/src\//, [...withLease, "@effect-gossip/testkit"]],
   // these tests run on every platform of core
   [
-    /^packages\/(core|testkit)\/test\/(?!.*(\.system\.test\.ts|fixtures\/))/,
-    [...core, "@noble", "@effect-gossip/testkit", "@effect/vitest", "vitest"]
+    /^packages\/(core|lease|testkit)\/test\/(?!.*(\.system\.test\.ts|fixtures\/))/,
+    [...withLease, "@noble", "@effect-gossip/testkit", "@effect/vitest", "vitest"]
   ]
 ]
 
@@ -108,7 +110,6 @@ const below: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
   ["membership/", ["transport/", "node/"]],
   ["lifecycle/", ["transport/", "node/", "membership/"]],
   ["rpc/", ["transport/", "node/", "membership/"]],
-  ["lease/", cluster],
   ["broadcast/", [...cluster, "reconciliation/"]],
   ["topic/", [...cluster, "broadcast/"]],
   ["replication/", [...cluster, "broadcast/", "reconciliation/", "crdt/"]],
@@ -117,7 +118,9 @@ const below: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
 ])
 
 /** The files that put the folders together. They may import any file, and only they may import each other. */
-const assembly = ["index.ts", "Gossip.ts", "internal.ts", "testing.ts", "allMessages.ts"].map((file) => source + file)
+const assembly = ["index.ts", "Gossip.ts", "forOurPackages.ts", "testing.ts", "allMessages.ts"].map((file) =>
+  source + file
+)
 
 const folderOf = (file: string): string => /^(?!internal\/)[^/]+\//.exec(file.slice(source.length))?.[0] ?? root
 

@@ -15,10 +15,10 @@ import { pureDeclarations } from "./pureDeclarations.ts"
 const publicModule = /^(?!internal\/)([a-z]+\/)?[A-Z]\w*\.ts$/
 
 /**
- * These modules also keep their paths: the index, the parts that `core` shares with our other packages, the command of
- * `cli`, and the module that the page of `dashboard` replaces.
+ * These modules also keep their paths: the index, the parts that a package shares with our other packages, the command
+ * of `cli`, and the module that the page of `dashboard` replaces.
  */
-const otherEntries = ["index.ts", "internal.ts", "testing.ts", "internal/main.ts", "internal/page.ts"]
+const otherEntries = ["index.ts", "forOurPackages.ts", "testing.ts", "internal/main.ts", "internal/page.ts"]
 
 /** Bundles the sources of the package in `folder` into the folder `to`, with source maps. */
 export const bundlePackage = async (folder: string, to: string): Promise<void> => {

@@ -51,6 +51,7 @@ const promises: ReadonlyArray<PublicModule> = [
 
 export const modules: ReadonlyArray<PublicModule> = [
   "core",
+  "lease",
   "node",
   "transport-udp",
   "cluster",

@@ -59,7 +59,7 @@ layer(Installed, { excludeTestServices: true, timeout: "1 minute" })("the built 
       const { output } = yield* Effect.promise(() => bundle({ input, external: /^(effect|@noble)\//, write: false }))
       const folders = new Set(output[0].code.match(/(?<="@effect-gossip\/core\/)[a-z]+(?=\/)/g))
       assert.containsAllKeys(folders, ["broadcast"])
-      assert.doesNotHaveAnyKeys(folders, ["lease", "replication", "observability"])
+      assert.doesNotHaveAnyKeys(folders, ["replication", "observability"])
     }))
 
   it.effect("have source maps that lead from a stack trace to the line in the sources", () =>

@@ -74,7 +74,7 @@ describe("examples in documentation", () => {
 
 describe("the reference of metrics and log lines", () => {
   const read = (file: string) => fs.readFileSync(path.join(root, file), "utf8")
-  const source = fs.globSync("packages/{cluster,core,node,services,transport-udp}/src/**/*.ts", { cwd: root })
+  const source = fs.globSync("packages/{cluster,core,lease,node,services,transport-udp}/src/**/*.ts", { cwd: root })
     .map(read).join("\n")
 
   it("explains each metric, and only metrics that exist", () => {

@@ -44,7 +44,7 @@ for (const directory of fs.readdirSync(path.join(root, "packages"))) {
     })
 
     it("exports no other module, apart from the entry for our own packages", () => {
-      const names = modules.filter((module) => isInternal(module) && module !== "internal")
+      const names = modules.filter((module) => isInternal(module))
       assert.deepStrictEqual(
         resolveAll([...names, "index"].map((name) => `${manifest.name}/${name}`)).filter((url) => url !== undefined),
         []

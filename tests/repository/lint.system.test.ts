@@ -32,6 +32,7 @@ const deterministic = [
   "packages/core/src/Gossip.ts",
   "packages/core/src/membership/internal/probing.ts",
   "packages/core/test/Gossip.test.ts",
+  "packages/lease/src/Lease.ts",
   "packages/testkit/src/VirtualTime.ts",
   "packages/testkit/test/VirtualTime.test.ts"
 ]
@@ -76,7 +77,6 @@ const rows: Record<string, ReadonlyArray<string>> = {
   membership: ["transport", "node"],
   lifecycle: ["transport", "node", "membership"],
   rpc: ["transport", "node", "membership"],
-  lease: ["transport", "node", "membership", "lifecycle"],
   broadcast: ["transport", "node", "membership", "lifecycle", "reconciliation"],
   replication: ["transport", "node", "membership", "lifecycle", "broadcast", "reconciliation", "crdt"],
   presence: ["transport", "node", "membership", "lifecycle", "broadcast", "replication"],
@@ -90,8 +90,8 @@ const stateMachine = core("membership/internal/swim")
 /** The ways in which a file becomes a state machine. */
 const stateMachines = {
   [stateMachine]: "export const x$ = { name: \"swim\", messages: [], make: () => 1 }",
-  [core("lease/Inline")]: "export const x$ = (attach: (_: object) => void) => attach({ messages: [], make() {} })",
-  [core("lease/internal/store/round")]:
+  [core("topic/Inline")]: "export const x$ = (attach: (_: object) => void) => attach({ messages: [], make() {} })",
+  [core("topic/internal/streams/round")]:
     "import type { ProtocolContext } from \"../../../node/Protocol.ts\"\nexport type X$ = ProtocolContext",
   [core("rpc/internal/calls")]:
     "import type * as Protocol from \"../../node/Protocol.ts\"\nexport type X$ = Protocol.Machine",
@@ -173,6 +173,9 @@ const fixtures: ReadonlyArray<Fixture> = [
   ),
 
   ...imports("packages/testkit/src/VirtualTime.ts", "./Vitest.ts", "./TransportSuite.ts", "../test/x.ts"),
+  // the packages form no cycle
+  ...imports("packages/core/src/Gossip.ts", "@effect-gossip/lease"),
+  ...imports("packages/lease/src/Lease.ts", "@effect-gossip/testkit", "../../core/src/node/directory.ts"),
   ...imports("packages/services/src/X.ts", "@effect-gossip/cluster", "node:fs"),
   ...imports("packages/promises/src/Join.ts", "socket.io-adapter", "./socket.io.ts", "./testing.ts"),
 
@@ -193,14 +196,14 @@ const fixtures: ReadonlyArray<Fixture> = [
     ])
   }),
   ...between("imports(folders)", "unknown/A", "Address"),
-  ...forbidden("imports(folders)", [core("node/A")], [typeImport("../transport/../lease/C.ts")]),
+  ...forbidden("imports(folders)", [core("node/A")], [typeImport("../transport/../topic/C.ts")]),
 
   // the root imports no folder, except in the files that put the folders together
   ...["A", "internal/a", "internal/deep/a"].flatMap((from) => [
     ...between(undefined, from, "Address", "internal/b"),
     ...between("imports(folders)", from, "Gossip", "allMessages", ...folders.map((to) => `${to}/B`))
   ]),
-  ...["Gossip", "allMessages"].flatMap((from) => between(undefined, from, "lease/B", "node/internal/b")),
+  ...["Gossip", "allMessages"].flatMap((from) => between(undefined, from, "topic/B", "node/internal/b")),
 
   // the folders of cluster import only downwards
   ...mayImport("packages/cluster/src/internal/shards/leases/a.ts", "../b.ts", "../../messages/b.ts", "../../b.ts"),

@@ -20,7 +20,7 @@ import { bundleLibrary } from "../../../scripts/release/standalone.ts"
 /** The commit that benchmarks call "before". Its topics have no order, and wait for a timer. */
 export const before = "fb4717dd"
 
-const packages = ["core", "transport-udp", "node", "cluster", "services", "promises"]
+const packages = ["core", "lease", "transport-udp", "node", "cluster", "services", "promises"]
 
 /** Contains one folder for each build. You can delete it at any time. */
 const cache = Path.join(root, "build/bench")

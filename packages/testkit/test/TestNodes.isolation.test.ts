@@ -1,13 +1,5 @@
-import {
-  Address,
-  Gossip,
-  Lease,
-  LeaseStore,
-  MemoryTransport,
-  ReplicaStore,
-  ReplicatedMap,
-  Swim
-} from "@effect-gossip/core"
+import { Address, Gossip, MemoryTransport, ReplicaStore, ReplicatedMap, Swim } from "@effect-gossip/core"
+import { Lease, LeaseStore } from "@effect-gossip/lease"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, DateTime, Effect, Layer, Logger, Option, Schema } from "effect"
 import { KeyValueStore } from "effect/persistence"

@@ -32,7 +32,10 @@ export interface Copies extends Pick<Handoff, "statusOf" | "transfer"> {
   readonly hasProgressed: (millis: number) => boolean
 }
 
-export const makeCopies = (name: string, { machine, run }: Attached<ReplicaMachine>): Copies => {
+export const makeCopies = (
+  name: string,
+  { machine, run }: Pick<Attached<ReplicaMachine>, "machine" | "run">
+): Copies => {
   const call = <A>(fallback: A, action: (machine: ReplicaMachine, complete: (result: A) => void) => void) =>
     // The fiber resumes while the node's state machine is still running. Yield, so that the caller's code does not run
     // inside the state machine.

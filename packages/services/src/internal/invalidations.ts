@@ -14,8 +14,10 @@
  * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries.
  * `lossDetector.ts` decides when that is necessary.
  */
+import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/broadcast/Broadcast"
 import { makeLogLimit, ReportDefect } from "@effect-gossip/core/internal"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
+import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import * as Presence from "@effect-gossip/core/presence/Presence"
 import * as Topic from "@effect-gossip/core/topic/Topic"
 import type * as Cause from "effect/Cause"
@@ -24,6 +26,7 @@ import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { LossDetector } from "./lossDetector.ts"
 import { monotonicTime } from "./monotonicTime.ts"
@@ -215,7 +218,11 @@ const layer = Layer.merge(Batches.layer, Senders.layer)
 const memoMaps = new WeakMap<Membership["Service"], Layer.MemoMap>()
 
 /** Joins a channel until the scope closes. Returns the function that sends a key. */
-export const make = Effect.fnUntraced(function*<E>(channel: string, subscriber: Subscriber<E>) {
+export const make = Effect.fnUntraced(function*<E>(channel: string, subscriber: Subscriber<E>): Effect.fn.Return<
+  (key: string) => void,
+  Presence.OpenError | Presence.SetError | BroadcastError<TopicTaken>,
+  Broadcast | LocalNode | Membership | Presence.PresenceLists | Scope.Scope
+> {
   const node = yield* Membership
   const memoMap = memoMaps.get(node) ?? Layer.makeMemoMapUnsafe()
   memoMaps.set(node, memoMap)

@@ -2,7 +2,6 @@ import {
   Address,
   Broadcast,
   Gossip,
-  Lease,
   LocalNode,
   Membership,
   MemoryTransport,
@@ -11,6 +10,7 @@ import {
   Swim,
   Topic
 } from "@effect-gossip/core"
+import { Lease } from "@effect-gossip/lease"
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Layer, Logger, Schema, type Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"

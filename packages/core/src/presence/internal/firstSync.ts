@@ -14,7 +14,11 @@ import type { PresenceTable } from "./table.ts"
 
 /** Runs until each list is loaded or dropped, or no reachable member can deliver it. */
 export const syncPresence = Effect.fnUntraced(
-  function*(table: PresenceTable, { machine, run }: Attached<PresenceMachine>, gate: SyncGate) {
+  function*(
+    table: PresenceTable,
+    { machine, run }: Pick<Attached<PresenceMachine>, "machine" | "run">,
+    gate: SyncGate
+  ) {
     const node = yield* LocalNode
     const membership = yield* Membership
     const source = (yield* Lifecycle).source()

@@ -1,5 +1,5 @@
 import * as Address from "@effect-gossip/core/Address"
-import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
+import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"

@@ -1,0 +1,103 @@
+/**
+ * The errors of leases and their stores. `Gossip.GossipError` explains how to handle them.
+ *
+ * @since 0.1.0
+ */
+import { describe } from "@effect-gossip/core/internal"
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+
+/**
+ * The node has lost the lease, because the store has not extended it in time. The effect was interrupted.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
+  lease: Schema.String
+}) {
+  override get message() {
+    return `this node has lost the lease ${this.lease}, because it was not extended in time`
+  }
+}
+
+/**
+ * The program uses leases, but its node has no lease store.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {}) {
+  override get message() {
+    return "this program uses leases, which need a store that all nodes share. "
+      + "Set GOSSIP_LEASE_STORE to sql or kubernetes for NodeGossip.layer, "
+      + "set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, or provide a LeaseStore. "
+      + "In a test, give all nodes the same LeaseStore.layerMemory"
+  }
+}
+
+/**
+ * A node has two lease layers with different options.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()("LeaseLayerConflict", {
+  first: Schema.String,
+  second: Schema.String
+}) {
+  override get message() {
+    return `this node gets ${this.first}, and a second layer asks for ${this.second}: `
+      + "provide one Lease layer to the whole application, also to GossipCluster.layer, which otherwise includes its own"
+  }
+}
+
+/**
+ * The lease store has failed, or has not answered in time. A failed write may still take effect.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("LeaseStoreFailed", {
+  /** True if the store has answered, but has a table or a format version that this release cannot use. */
+  isIncompatible: Schema.optionalKey(Schema.Boolean),
+  operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
+  cause: Schema.Defect(),
+  /** True if a SQL database is unreachable or busy, so that a later attempt can succeed with the same settings. */
+  isOutage: Schema.optionalKey(Schema.Boolean)
+}) {
+  override get message() {
+    return `the operation ${this.operation} of the lease store failed: ${describe(this.cause)}`
+  }
+}
+
+/**
+ * All reasons for a {@link LeaseError}.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export type LeaseErrorReason = LeaseLost | NoLeaseStore | LeaseLayerConflict | LeaseStoreFailed
+
+/**
+ * The failure of a lease operation. `R` lists the possible reasons. The error has the message of its `reason`.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class LeaseError<R extends LeaseErrorReason = LeaseErrorReason>
+  extends Data.TaggedError("LeaseError")<{ readonly reason: R }>
+{
+  override get message() {
+    return this.reason.message
+  }
+}
+
+/**
+ * Fails with a `LeaseError` that has the given reason.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export const fail = <R extends LeaseErrorReason>(reason: R) => Effect.fail(new LeaseError({ reason }))

@@ -1,0 +1,12 @@
+/**
+ * The unpublished parts that the other packages of effect-gossip import as `@effect-gossip/lease/internal`. Any release
+ * can change them, so these packages require exactly the same version of `lease`. Do not use this module in an
+ * application.
+ *
+ * @since 0.1.0
+ */
+export { NodeLeases } from "./internal/nodeLeases.ts"
+export { OnJobAccepted } from "./internal/onJobAccepted.ts"
+export * as PostgresFailover from "./internal/store/postgresFailover.ts"
+export * as SqlColumns from "./internal/store/sqlColumns.ts"
+export * as SqlConnections from "./internal/store/sqlConnections.ts"
