@@ -213,9 +213,9 @@ export class Actor implements Host {
     // `Forgotten` means that the member's entry was removed from the member table. If that member still counts as live
     // here, report it as dead first. This happens when the membership protocol restarts without its state.
     if (status === "Forgotten" && this.liveMembers.has(id)) this.updateMember({ ...change, status: "Dead" })
-    if (status === "Forgotten") this.link.forgetContact(id)
+    if (status === "Forgotten") this.link.identification.forgetContact(id)
     if (status === "Alive") {
-      if (!this.liveMembers.has(id)) this.link.recordContact(id)
+      if (!this.liveMembers.has(id)) this.link.identification.recordContact(id)
       this.link.members.set(id, address, change.zone)
       this.liveMembers.set(id, change)
     } else {
@@ -257,7 +257,7 @@ export class Actor implements Host {
     // If no member is known at the address, let only the membership protocol add messages. An attacker may have forged
     // the address to flood a third party, so the address must not get more bytes than it has sent. The membership
     // protocol is safe here, because it has nothing to add for an address that it does not know.
-    if (this.link.isUnknownPeer(to)) return this.membership?.piggyback(room, to) ?? none
+    if (this.link.identification.isUnknownPeer(to)) return this.membership?.piggyback(room, to) ?? none
     let messages: ReadonlyArray<Uint8Array> | undefined
     let left = room
     for (const supervised of this.#protocols) {

@@ -35,17 +35,15 @@
  * A loss can also go unnoticed, because not every message has an answer. So the node occasionally adds a `PathProbe` to
  * a large datagram that it sends anyway. Apart from that, a path that works causes no traffic.
  *
- * The probes also solve a second problem. Behind NAT, a peer's datagrams come from another address (the source) than
- * the one that the peer advertises. The peer is "missing" if the node has tried its advertised address, and has never
- * had an answer there. If a missing peer answers at its source, the node sends to the source instead, which is called a
- * detour. `senders.ts` stores these addresses, and explains how a peer that moves behind NAT later becomes missing.
+ * The probes also solve a second problem, that of peers behind NAT. `detours.ts` has that part.
  */
 import { type Address, parts } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import type { ProtocolContext } from "../../Protocol.ts"
 import type { Diagnosis } from "../../Status.ts"
 import { headerSize } from "../frame.ts"
-import { encodeMessage, type Message, type PathAck, type PathProbe } from "./messages.ts"
+import { Detours } from "./detours.ts"
+import { encodeMessage, type Message, type PathAck, probeFrom, randomNonce } from "./messages.ts"
 import { Senders } from "./senders.ts"
 
 // All times are in milliseconds, all sizes in bytes.
@@ -104,15 +102,6 @@ const lastRetry = 60_000
  */
 const firstPause = 1000
 const lastPause = 30_000
-
-/**
- * If the transport refuses to send to a peer, the node looks for another address of that peer for this long. If it
- * finds none, it logs a warning.
- */
-const searchTime = 10_000
-
-/** Maximum number of addresses in `#connected`. */
-const maxConnected = 16
 
 /** A protocol's probe that the peer has not answered yet. */
 interface Question {
@@ -178,6 +167,7 @@ type Context = Pick<
 
 export class Paths {
   readonly senders = new Senders()
+  readonly detours: Detours
   readonly #context: Context
   /** The maximum datagram size that the transport allows. */
   readonly #maxSize: number
@@ -190,8 +180,6 @@ export class Paths {
   readonly #checks = new Map<number, Path>()
   /** The peers that have not answered a protocol's probe yet, the oldest probe first. */
   readonly #questions = new Map<Address, Question>()
-  /** The addresses that most recently responded to a request, for example seed addresses. */
-  readonly #connected = new RecentMap<Address, true>(maxConnected)
   /** Until this time the node checks each path that it uses, because datagrams were lost on one of them. */
   #cautiousUntil = -Infinity
   /** Until this time the checks use `patientAttempts`, because an ack has taken longer than `checkTime`. */
@@ -206,6 +194,12 @@ export class Paths {
     this.#context = context
     this.#maxSize = options.maxDatagramSize
     this.#nameOf = options.nameOf
+    this.detours = new Detours(context, this.senders, {
+      nameOf: options.nameOf,
+      askInterval: answerTimeout,
+      checkPath: (to) => this.#doubt(this.#path(to), 0),
+      resetPath: (to) => this.#reset(this.#path(to))
+    })
   }
 
   /** Returns the size of the largest datagram that the node sends to an address. */
@@ -260,8 +254,7 @@ export class Paths {
    *   sender has opened the connection, because a node that nobody can reach can still open connections
    */
   received(from: Address, isReachable: boolean): void {
-    if (isReachable) this.senders.heard(from)
-    if (this.#isUnknown(from)) this.#inquire(from)
+    this.detours.received(from, isReachable)
     const question = this.#questions.size === 0 ? undefined : this.#questions.get(from)
     if (question !== undefined) {
       this.#questions.delete(from)
@@ -303,31 +296,11 @@ export class Paths {
   refused(to: Address, reason: string): void {
     // The link layer tests the advertised address during a detour. A refusal of that probe must not end the detour.
     if (this.senders.route(to) !== to) return
-    this.#missed(to)
+    this.detours.missed(to)
     const path = this.#path(to)
     if (path.refusal !== undefined || !this.senders.isMissing(to)) return
     path.refusal = reason
-    this.#context.setTimer(searchTime, () => this.#reportRefusal(path))
-  }
-
-  /** Called when a peer has responded to a request at this address. */
-  connected(address: Address): void {
-    this.#connected.set(address, true)
-  }
-
-  // Records that a peer cannot be reached at its advertised address, and looks for another address of that peer. For
-  // example, the peer may have responded to a request at a seed address. So the node sends a probe to each address in
-  // `#connected`, and the ack says which address the node there advertises.
-  #missed(to: Address): void {
-    this.senders.missed(to)
-    if (!this.senders.isMissing(to)) return
-    for (const address of this.#connected.keys()) if (this.#isUnknown(address)) this.#inquire(address)
-  }
-
-  // Returns whether the node should ask a source which address it advertises, because the source could belong to a
-  // missing peer. The node does not ask the address of a live member.
-  #isUnknown(source: Address): boolean {
-    return this.senders.isUnknown(source, this.#context.now) && this.#nameOf(source) === undefined
+    this.detours.warnIfStillMissing(to, reason)
   }
 
   /**
@@ -361,7 +334,7 @@ export class Paths {
     if (isKnown || path.isChecking || now < path.checkAt || path.limit < Infinity) return undefined
     this.#sizeProbeAt = now + sizeProbeInterval
     const check = this.#newCheck(path, size)
-    const probe = encodeMessage(this.#probe(check.nonce))
+    const probe = encodeMessage(probeFrom(this.#context.address, check.nonce))
     if (size + probe.length > this.#maxSize) {
       this.#attempt(path)
       return undefined
@@ -411,7 +384,7 @@ export class Paths {
   connectionFailed(to: Address): void {
     const path = this.#path(to)
     if (path.limit === Infinity) return
-    this.#missed(to)
+    this.detours.missed(to)
     const { now } = this.#context
     const pause = doubled(firstPause, path.failures++, lastPause)
     // Do not switch back to datagrams if the peer has recently used a connection that it has opened itself. This node
@@ -440,7 +413,7 @@ export class Paths {
     const isFaultSuspected = path.limit === 0 ? path.isStreamed : path.limit <= size && path.lost === undefined
     if (!isFaultSuspected || path.isReported) return
     if (size > 0) {
-      check.controlNonce = this.#nonce()
+      check.controlNonce = randomNonce(this.#context.random)
       this.#checks.set(check.controlNonce, path)
     }
     this.#probeThoroughly(path, check, thoroughProbes)
@@ -458,17 +431,9 @@ export class Paths {
     this.#forget(path.previousCheck)
     path.previousCheck = path.check
     path.isChecking = true
-    path.check = { nonce: this.#nonce(), size, startedAt: this.#context.now, attempts: 0 }
+    path.check = { nonce: randomNonce(this.#context.random), size, startedAt: this.#context.now, attempts: 0 }
     this.#checks.set(path.check.nonce, path)
     return path.check
-  }
-
-  #nonce(): number {
-    return Math.floor(this.#context.random.nextDoubleUnsafe() * 0x1_0000_0000)
-  }
-
-  #probe(nonce: number): typeof PathProbe.Type {
-    return { _tag: "PathProbe", sender: this.#context.address, nonce }
   }
 
   #attempt(path: Path): void {
@@ -478,7 +443,7 @@ export class Paths {
   }
 
   #sendProbe(to: Address, nonce: number, size: number): void {
-    const probe = this.#probe(nonce)
+    const probe = probeFrom(this.#context.address, nonce)
     // subtract 4 bytes: 3 for the header of the padding field, and 1 because the length of the message then needs a
     // second byte
     const padding = size === 0 ? 0 : size - headerSize - encodeMessage(probe).length - 4
@@ -497,42 +462,10 @@ export class Paths {
     })
   }
 
-  /**
-   * Finds out whether a member sends its datagrams from this source. The node asks the source which address it
-   * advertises, and then verifies the answer with a probe to that address.
-   *
-   * @param maySend returns whether the source may get a datagram of this size
-   */
-  identify(source: Address, maySend: (size: number) => boolean): void {
-    if (!this.senders.mayAsk(source, this.#context.now, answerTimeout)) return
-    if (maySend(headerSize + encodeMessage(this.#probe(0xffff_ffff)).length)) this.#inquire(source)
-  }
-
-  /** Asks the sender of a datagram which address it advertises. */
-  #inquire(source: Address): void {
-    const nonce = this.#nonce()
-    this.senders.asked(source, nonce, this.#context.now)
-    this.#context.send(source, this.#probe(nonce))
-  }
-
   receive(source: Address, message: Message): void {
     switch (message._tag) {
-      case "PathProbe": {
-        const { address } = this.#context
-        // ignore this node's own probe, which can come back if it was sent to a wrong address
-        if (message.sender === address) return
-        this.senders.claims(source, message.sender)
-        const to = this.senders.advertised(source)
-        const ack = { _tag: "PathAck", sender: address, nonce: message.nonce } as const
-        this.#context.send(to, ack)
-        if (this.#nameOf(to) !== undefined || this.#nameOf(message.sender) === undefined) return
-        // The probe says that it is from a member, but comes from a source that this node does not know. Send the ack
-        // to the member's advertised address too, because an answer to the source does not arrive if both nodes are
-        // behind NAT. Then check the path to the advertised address: the source of that check's ack shows whether the
-        // claim is true.
-        this.#context.send(message.sender, ack)
-        return this.#doubt(this.#path(message.sender), 0)
-      }
+      case "PathProbe":
+        return this.detours.answer(source, message)
       case "PathAck":
         return this.#acknowledged(source, message)
       default:
@@ -543,12 +476,7 @@ export class Paths {
   #acknowledged(source: Address, { nonce, sender }: typeof PathAck.Type): void {
     this.senders.claims(source, sender)
     const path = this.#checks.get(nonce)
-    if (path === undefined) {
-      if (!this.senders.isAnswer(source, nonce)) return
-      if (this.senders.introduced(source, sender)) this.#startDetour(source, sender)
-      else if (source !== sender && this.#nameOf(sender) !== undefined) this.#doubt(this.#path(sender), 0)
-      return
-    }
+    if (path === undefined) return this.detours.receiveAnswer(source, sender, nonce)
     // ignore the answer if a different node now has this address
     if (sender !== path.to) return
     if (nonce === path.check!.controlNonce || nonce === path.previousCheck?.controlNonce) {
@@ -560,12 +488,7 @@ export class Paths {
     if (now - check.startedAt > checkTime) this.#patientUntil = now + validity
     // An ack for the previous check does not end the current one, which may test another size.
     if (check !== path.check) return
-    // Record the source of the ack as the peer's source, unless a live member has that address, or the node already
-    // reaches the peer through a detour. These two exceptions protect addresses that work: the nonce proves only that
-    // the ack answers the probe, and its source address can still be forged.
-    const isFree = this.#nameOf(source) === undefined && this.senders.route(sender) === sender
-    if (isFree && source !== sender && this.senders.advertised(source) !== sender) this.senders.learn(sender, source)
-    this.senders.heard(sender)
+    this.detours.acknowledged(source, sender)
     this.#succeeded(path, check.size)
   }
 
@@ -615,7 +538,7 @@ export class Paths {
       // Look for another address of the peer if no connection reaches it soon. Do not wait for the connection to fail:
       // a NAT drops the attempt silently, so it would fail only at its timeout.
       this.#context.setTimer(checkTime, () => {
-        if (path.limit === 0 && !path.isStreamed) this.#missed(path.to)
+        if (path.limit === 0 && !path.isStreamed) this.detours.missed(path.to)
       })
       return this.#retryLater(path)
     }
@@ -641,6 +564,20 @@ export class Paths {
     this.#start(path, lost)
   }
 
+  /**
+   * Starts again with datagrams, because the node now sends to another address of the peer. Returns the reason why the
+   * transport has refused the former address, if it has.
+   */
+  #reset(path: Path): string | undefined {
+    const { refusal } = path
+    path.failures = 0
+    path.checkAt = this.#context.now
+    path.limit = Infinity
+    path.isChecking = false
+    path.refusal = undefined
+    return refusal
+  }
+
   #retryLater(path: Path): void {
     path.checkAt = this.#context.now + doubled(firstRetry, path.retries++, lastRetry)
   }
@@ -648,40 +585,6 @@ export class Paths {
   // ---------------------------------------------------------------------------
   // warnings
   // ---------------------------------------------------------------------------
-
-  /**
-   * Called when a peer answers at the source address of its datagrams, but not at its advertised address. The node then
-   * sends to the source address.
-   */
-  #startDetour(source: Address, to: Address): void {
-    const path = this.#path(to)
-    const reason = path.refusal === undefined ? "" : ` (${path.refusal})`
-    path.failures = 0
-    path.checkAt = this.#context.now
-    path.limit = Infinity
-    path.isChecking = false
-    path.refusal = undefined
-    this.#context.warn(
-      "detour",
-      `${
-        this.#advertiser(to)
-      }, which this node cannot reach${reason}. The node answers at ${source}, so this node sends to ` +
-        `${source} instead. Check the address that the node advertises`,
-      { ...this.#wrongAddress(to, () => this.senders.route(to) !== to), severity: "Warning" }
-    )
-  }
-
-  #reportRefusal({ refusal, to }: Path): void {
-    if (!this.senders.isMissing(to)) return
-    this.#context.warn(
-      "refused",
-      `${
-        this.#advertiser(to)
-      }, which this node cannot reach (${refusal}): messages reach it only through other members. ` +
-        "Check the address that the node advertises",
-      this.#wrongAddress(to, () => this.senders.isMissing(to))
-    )
-  }
 
   #reportLimited(path: Path): void {
     if (path.isReported) return
@@ -713,17 +616,6 @@ export class Paths {
     )
   }
 
-  #wrongAddress(to: Address, isActive: () => boolean): Diagnosis {
-    const name = this.#nameOf(to)
-    return {
-      kind: "WrongAddress",
-      severity: "Error",
-      nodes: [name ?? to],
-      remedy: "Check the address that the node advertises",
-      isActive: () => this.#nameOf(to) !== undefined && isActive()
-    }
-  }
-
   #badPath(kind: string, path: Path, isActive: () => boolean): Diagnosis {
     const { to } = path
     const nodes = [this.#nameOf(to) ?? to]
@@ -733,10 +625,6 @@ export class Paths {
   #describe(to: Address): string {
     const name = this.#nameOf(to)
     return name === undefined ? to : `${name} at ${to}`
-  }
-
-  #advertiser(to: Address): string {
-    return `${this.#nameOf(to) ?? "a node"} advertises ${to}`
   }
 }
 
