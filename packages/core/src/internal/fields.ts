@@ -41,6 +41,9 @@ export const Zone = Schema.String.check(isName(64))
 /** An unsigned 32-bit integer. */
 export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff }))
 
+/** A whole number that fits into 48 bits, such as a time in milliseconds or a sequence number. */
+export const Uint48 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
+
 /**
  * The incarnation of a member, which orders the updates about it. Only the member itself raises its incarnation.
  *
@@ -48,16 +51,13 @@ export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0
  * Cassandra. A restarted member therefore has a higher incarnation, although it stores nothing on disk. The maximum is
  * 2^48 - 1, a time after the year 10000.
  */
-export const Incarnation = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
-
-/** A whole number that fits into 48 bits, such as a time in milliseconds or a sequence number. */
-export const Uint48 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
+export const Incarnation = Uint48
 
 /**
  * The sender's current time, in an answer to a joining node. Present only if the sender refuses the join because the
  * joining node's incarnation is too far in the future.
  */
-export const ClockOnRefusal = Schema.optionalKey(Incarnation)
+export const ClockOnRefusal = Schema.optionalKey(Uint48)
 
 export const bytesOfSize = (size: number) =>
   Schema.Uint8Array.check(Schema.makeFilter((bytes: Uint8Array) => bytes.length === size || `${size} bytes`))

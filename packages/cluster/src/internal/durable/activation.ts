@@ -20,6 +20,7 @@
  * wait for that write. If the store refuses it, because another runner has claimed the row, no caller sees the 5. Both
  * calls are then sent again.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import type { ActionObserver } from "@effect-gossip/core/internal/testing"
 import * as Cause from "effect/Cause"
 import type { Clock } from "effect/Clock"
@@ -33,7 +34,6 @@ import { fail } from "../messages/answers.ts"
 import type { CallId } from "../messages/callIds.ts"
 import { StoreUnavailable, TooLarge } from "../messages/errors.ts"
 import { repeatMark } from "../messages/repeats.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 import { exceeds, maxIdSize, sizeOf, typeOf } from "../names.ts"
 import { RecentCalls } from "./calls/recentCalls.ts"
 import type { Definition } from "./definition.ts"
@@ -104,12 +104,12 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     return yield* fail(new TooLarge({ entity: key.slice(0, 100), part: "id", size: sizeOf(key), limit: maxIdSize }))
   }
 
-  const askedAt = monotonicNow(clock)
+  const askedAt = monotonicMillis(clock)
   const claimed = yield* store.claim({ key, type: typeOf(key), keepFor: Math.ceil(2 * callRetention) }, timeout)
-  const answeredAt = monotonicNow(clock)
+  const answeredAt = monotonicMillis(clock)
   /** The current time of the store's clock lies between `earliestNow()` and `latestNow()`. */
-  const earliestNow = () => claimed.now + monotonicNow(clock) - answeredAt
-  const latestNow = () => claimed.now + monotonicNow(clock) - askedAt
+  const earliestNow = () => claimed.now + monotonicMillis(clock) - answeredAt
+  const latestNow = () => claimed.now + monotonicMillis(clock) - askedAt
 
   const calls = yield* readPart(key, "row", () => new RecentCalls(claimed.calls))
   const mutex = new Mutex()
@@ -181,7 +181,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   const submit = (): void => {
-    submittedAt = monotonicNow(clock)
+    submittedAt = monotonicMillis(clock)
     store.writes.submit({
       key,
       timeout,
@@ -196,7 +196,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     if (isLost()) return
     current = change?.row ?? current
     version++
-    usedAt = monotonicNow(clock)
+    usedAt = monotonicMillis(clock)
     if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + 2 * callRetention))
 
     const isFirst = groups.length === 0
@@ -282,7 +282,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
      * entity then needs a new claim before its next write.
      */
     isExpiring: () =>
-      Row.isEmpty(current) && !mutex.isTaken && groups.length === 0 && monotonicNow(clock) - usedAt > callRetention
+      Row.isEmpty(current) && !mutex.isTaken && groups.length === 0 && monotonicMillis(clock) - usedAt > callRetention
   }
 })
 

@@ -15,13 +15,13 @@
  * After a failure, `retries` and `blocked` start again with batches of one job. If the whole store was down, each
  * success doubles the size of their batches. After a locked row, the batches of a lane stay small until it is empty.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import { EntityStoreError } from "../../EntityStore.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 
 export interface Job<I, O> {
   /** The key of the entity. */
@@ -176,7 +176,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     yield* Effect.yieldNow
     const batch = nextBatch(lane)
     if (batch.length === 0) return
-    const startedAt = monotonicNow(clock)
+    const startedAt = monotonicMillis(clock)
     const wasWorking = isWorking()
     // End the attempt at the latest when all jobs have passed their deadlines. The earliest deadline would be a bad
     // limit: under load, some job is always near its deadline, so after an outage each attempt would be cut short.
@@ -184,7 +184,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {
       if (!isWorking()) yield* Effect.logInfo("the entity store answers again")
-      latency = monotonicNow(clock) - startedAt
+      latency = monotonicMillis(clock) - startedAt
       for (const each of isWorking() ? [lane] : lanes) {
         each.failures = 0
         // If the store is slow, make the batches large enough to empty the lane within `mainTimeout`.
@@ -207,7 +207,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
 
   const dropExpired = (lane: Lane) =>
     Effect.sync(() => {
-      const now = monotonicNow(clock)
+      const now = monotonicMillis(clock)
       for (const [job, since] of lane.open) if (now - since >= job.timeout && end(lane, job)) job.onTimeout()
     })
 
@@ -218,12 +218,12 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
 
   const isLate = ({ open }: Lane) => {
     const [oldest = Infinity] = open.values()
-    return monotonicNow(clock) - oldest > mainTimeout
+    return monotonicMillis(clock) - oldest > mainTimeout
   }
 
   const batches: Batches<I, O> = {
     submit: (job) => {
-      const now = monotonicNow(clock)
+      const now = monotonicMillis(clock)
       lastDeadline = Math.max(lastDeadline, now + job.timeout)
       add(blockedKeys.has(job.key) ? blocked : main, job, now)
     },

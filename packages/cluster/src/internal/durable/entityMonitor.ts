@@ -2,7 +2,7 @@
  * Shows one type of durable entities in metrics, spans and the status. The ids of single entities appear only in spans
  * and in the log.
  */
-import { ReportDefect } from "@effect-gossip/core/internal"
+import { monotonicMillis, ReportDefect } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -11,7 +11,6 @@ import { constVoid } from "effect/Function"
 import * as Metric from "effect/Metric"
 import { isClusterError } from "../messages/answers.ts"
 import { reasonOf } from "../messages/errors.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 import { idOf, keyOf } from "../names.ts"
 import { CurrentNode } from "../shards/placement.ts"
 import * as Metrics from "./metrics.ts"
@@ -93,14 +92,14 @@ export const make = Effect.fnUntraced(function*(
     }
     yield* status.addProblems(
       { kind: "UnreadableEntities", severity: "Warning" },
-      () => monotonicNow(clock) - unreadable.seenAt < problemTime ? [problem] : []
+      () => monotonicMillis(clock) - unreadable.seenAt < problemTime ? [problem] : []
     )
   }
 
   const noteUnreadable = (error: PersistenceError) => {
     const reason = reasonOf(error)
     if (reason?._tag !== "Unreadable" && reason?._tag !== "NewerVersion") return Effect.void
-    unreadable.seenAt = monotonicNow(clock)
+    unreadable.seenAt = monotonicMillis(clock)
     if (unreadable.seenAt - unreadable.loggedAt < problemTime) return Effect.void
     unreadable.loggedAt = unreadable.seenAt
     return Effect.logWarning(reason.message)
@@ -121,7 +120,7 @@ export const make = Effect.fnUntraced(function*(
         totals.refusedWrites++
         return
       }
-      const millis = monotonicNow(clock) - askedAt
+      const millis = monotonicMillis(clock) - askedAt
       totals.commits++
       totals.commitMillis += millis
       commitTime.updateUnsafe(millis, context)

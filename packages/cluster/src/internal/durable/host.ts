@@ -1,4 +1,5 @@
 /** Registers a durable entity with Effect Cluster, and connects its handlers to the other files of this folder. */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import { ActionObserver } from "@effect-gossip/core/internal/testing"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -21,7 +22,6 @@ import { defaultEntityLimit, makeEntityLimit } from "../entities/capacity.ts"
 import { HoldsLock } from "../locks.ts"
 import { fatalHeader } from "../messages/callIds.ts"
 import * as Protocol from "../messages/protocol.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 import { idOf, keyOf } from "../names.ts"
 import { CurrentNode, isTestClient, makeWake, storedShard } from "../shards/placement.ts"
 import * as DefaultStore from "../store/defaultStore.ts"
@@ -195,7 +195,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
 
     const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
       if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(entity.type, address.entityId), tag)
-      const arrivedAt = monotonicNow(clock)
+      const arrivedAt = monotonicMillis(clock)
       return Effect.flatMap(get, ({ activation, call, handlers }) => {
         const result: Rpc.WrapperOr<Calls.Result> = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)

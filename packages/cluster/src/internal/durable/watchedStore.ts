@@ -1,9 +1,9 @@
 /** Watches the operations of an entity store. It traces the commits, and raises a problem while the store fails. */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type { EntityStore } from "../../EntityStore.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 import { CurrentNode } from "../shards/placement.ts"
 
 /** Milliseconds for which an operation must fail or hang until the node reports it. */
@@ -26,16 +26,16 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
     let failedAt = -Infinity
     /** The start of the first attempt since the last success. */
     let since = Infinity
-    const isInUse = () => running > 0 || monotonicNow(clock) - failedAt < failureRetention
-    checks.push(() => isInUse() && (running > 0 ? monotonicNow(clock) : failedAt) - since >= gracePeriod)
+    const isInUse = () => running > 0 || monotonicMillis(clock) - failedAt < failureRetention
+    checks.push(() => isInUse() && (running > 0 ? monotonicMillis(clock) : failedAt) - since >= gracePeriod)
     const end = (exit: Exit.Exit<A, E>) => {
       running--
       if (Exit.isSuccess(exit)) since = Infinity
-      else failedAt = monotonicNow(clock)
+      else failedAt = monotonicMillis(clock)
     }
     return (...args: Args) =>
       Effect.suspend(() => {
-        since = Math.min(isInUse() ? since : Infinity, monotonicNow(clock))
+        since = Math.min(isInUse() ? since : Infinity, monotonicMillis(clock))
         running++
         return Effect.onExit(operation(...args), (exit) => Effect.sync(() => end(exit)))
       })

@@ -6,6 +6,7 @@
  * are not durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable
  * ones.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Status } from "@effect-gossip/core/node/Status"
 import { Clock } from "effect/Clock"
@@ -18,7 +19,6 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
-import { monotonicNow } from "../monotonicNow.ts"
 import { keyOf } from "./openCalls.ts"
 
 /** After the limit was reached, the node reports the problem `TooManyEntities` for this many milliseconds. */
@@ -45,10 +45,10 @@ export const makeEntityLimit = Effect.fnUntraced(function*(
   }
   yield* status.addProblems(
     { kind: "TooManyEntities", severity: "Warning" },
-    () => monotonicNow(clock) - reachedAt < problemTime ? [problem] : []
+    () => monotonicMillis(clock) - reachedAt < problemTime ? [problem] : []
   )
   const onReached = () => {
-    reachedAt = monotonicNow(clock)
+    reachedAt = monotonicMillis(clock)
   }
   return { limit, onReached }
 })

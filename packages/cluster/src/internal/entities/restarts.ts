@@ -9,6 +9,7 @@
  * would keep the shard until the end of the pause, and then drop the calls without a reply. This module ends the pause
  * early, and makes the callers repeat the dropped calls.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Envelope from "effect/cluster/Envelope"
@@ -21,7 +22,6 @@ import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
 import { repeatMark } from "../messages/repeats.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 import type { Activation, Activations } from "./activation.ts"
 import type { Call, OpenCalls } from "./openCalls.ts"
 
@@ -53,7 +53,7 @@ export const make = Effect.fnUntraced(function*(
   const restarts = new Set<Fiber.Fiber<unknown, unknown>>()
 
   const recordDefect = (call: Call, cause: Cause.Cause<unknown>) => {
-    const lastAt = monotonicNow(clock)
+    const lastAt = monotonicMillis(clock)
     call.defect = { cause: Cause.die(Cause.squash(cause)), firstAt: call.defect?.firstAt ?? lastAt, lastAt }
   }
 

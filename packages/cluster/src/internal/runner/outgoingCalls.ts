@@ -12,6 +12,7 @@
  *   replies that it could not finish the call (see `repeats.ts`).
  * - `Runners` sends each attempt. Effect Cluster also repeats calls by itself, so only this service sees all attempts.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -38,7 +39,6 @@ import { Wake } from "../messages/protocol.ts"
 import * as RemoteErrors from "../messages/remoteErrors.ts"
 import * as Repeats from "../messages/repeats.ts"
 import { describe } from "../messages/requests.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 import { keyOf, makeIds } from "../names.ts"
 import * as Deaths from "../shards/deaths.ts"
 import { isTestClient } from "../shards/placement.ts"
@@ -97,8 +97,8 @@ const typeCheckInterval = "100 millis"
  * clocks, because the wall clock can jump back, and the monotonic clock stops while the machine sleeps.
  */
 const stopwatch = (clock: Clock) => {
-  const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), monotonicNow(clock)]
-  return () => Math.max(clock.currentTimeMillisUnsafe() - wall, monotonicNow(clock) - monotonic)
+  const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), monotonicMillis(clock)]
+  return () => Math.max(clock.currentTimeMillisUnsafe() - wall, monotonicMillis(clock) - monotonic)
 }
 
 /** The type omits the errors of handlers, because this module passes them on unchanged. */
@@ -261,9 +261,9 @@ export const layerRunners = Layer.effect(
     const pauseIfRefused = <E extends { readonly _tag: string }>(message: object, sent: Effect.Effect<void, E>) =>
       Effect.tapError(sent, ({ _tag }) => {
         if (_tag !== "EntityNotAssignedToRunner") return Effect.void
-        const since = refusedAt.get(message) ?? monotonicNow(clock)
+        const since = refusedAt.get(message) ?? monotonicMillis(clock)
         refusedAt.set(message, since)
-        const pause = Math.min(maxPause, Math.floor((monotonicNow(clock) - since) / 10))
+        const pause = Math.min(maxPause, Math.floor((monotonicMillis(clock) - since) / 10))
         return pause > 0 ? Effect.sleep(pause) : Effect.void
       })
 
@@ -271,7 +271,7 @@ export const layerRunners = Layer.effect(
     const ask = yield* Deaths.make
 
     const onSent = (call: OpenCall | undefined, host: string) => {
-      const sentAt = monotonicNow(clock)
+      const sentAt = monotonicMillis(clock)
       if (call !== undefined) call.askRunner = Effect.suspend(() => ask(host, sentAt))
     }
 

@@ -16,6 +16,7 @@
  *
  * The runner counts as dead if its uptime began after the call was sent, or if it does not answer.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
 import { Clock } from "effect/Clock"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
@@ -27,7 +28,6 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import { LockTimeout, lockTimes } from "../locks.ts"
-import { monotonicNow } from "../monotonicNow.ts"
 
 const endpoint = "@effect-gossip/cluster/Deaths"
 
@@ -46,13 +46,13 @@ const times = Effect.gen(function*() {
 const handlers = Requests.toLayer(Effect.gen(function*() {
   const clock = yield* Clock
   const { interval, longStall } = yield* times
-  let upSince = monotonicNow(clock)
+  let upSince = monotonicMillis(clock)
   let checkedAt = upSince
   let lastTimelyCheckAt = upSince
 
   /** Checks for a stall, and returns the uptime. Several late checks in a row count as one stall. */
   const uptime = Effect.sync(() => {
-    const now = monotonicNow(clock)
+    const now = monotonicMillis(clock)
     if (now - checkedAt < 2 * interval) lastTimelyCheckAt = now
     // Let the new uptime begin well inside the stall. The caller must find that this moment lies after it has sent the
     // stalled call, and before it sends the repeat. But its calculation is off by the network latency, so a moment at
@@ -86,7 +86,7 @@ export const make = Effect.gen(function*() {
     to(host).Uptime().pipe(
       Effect.retry(Schedule.spaced(interval)),
       Effect.timeout(longStall),
-      Effect.match({ onSuccess: (uptime) => monotonicNow(clock) - uptime, onFailure: () => Infinity }),
+      Effect.match({ onSuccess: (uptime) => monotonicMillis(clock) - uptime, onFailure: () => Infinity }),
       Effect.ensuring(Effect.sync(() => uptimeRequests.delete(host))),
       Effect.withTracerEnabled(false)
     )

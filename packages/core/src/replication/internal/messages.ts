@@ -11,7 +11,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { ClusterName, Incarnation, maxNodeIdSize, NodeId, Uint32 } from "../../internal/fields.ts"
+import { ClusterName, Incarnation, maxNodeIdSize, NodeId, Uint32, Uint48 } from "../../internal/fields.ts"
 import { SessionRequest, SessionResponse } from "../../reconciliation/messages.ts"
 
 // -----------------------------------------------------------------------------
@@ -59,14 +59,14 @@ export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
   /** The summaries. Empty in a response that only contains the sender's clock. */
   collections: Summaries.pipe(fieldId(1)),
   /** Unix time in milliseconds by the sender's wall clock. */
-  clock: Incarnation.pipe(fieldId(3)),
+  clock: Uint48.pipe(fieldId(3)),
   /** Whether the sender's clock is tentative, which means that no other clock has confirmed its time. */
   tentative: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4)),
   /**
    * The `clock` of the summary that this one answers, if the two clocks differ. It shows the receiver how old the answer
    * is at most.
    */
-  echo: Schema.optionalKey(Incarnation).pipe(fieldId(5)),
+  echo: Schema.optionalKey(Uint48).pipe(fieldId(5)),
   /** Whether the sender only wants to send entries (`push`), or only to fetch them (`pull`). Absent for both. */
   mode: Schema.optionalKey(Schema.Literals(["push", "pull"])).pipe(fieldId(6))
 })

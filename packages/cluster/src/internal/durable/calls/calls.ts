@@ -8,6 +8,7 @@
  * 4. The call releases the mutex, and the result waits until the store has all changes so far. This wait is called the
  *    **gate**.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Deferred from "effect/Deferred"
@@ -23,7 +24,6 @@ import * as CallIds from "../../messages/callIds.ts"
 import * as Errors from "../../messages/errors.ts"
 import { CurrentOrigin, noOrigin, type Run, selfCall } from "../../messages/origin.ts"
 import * as Requests from "../../messages/requests.ts"
-import { monotonicNow } from "../../monotonicNow.ts"
 import { type DurableActivation, type Lookup, repeat } from "../activation.ts"
 import { type Change, Draft } from "../state/draft.ts"
 import type { Editors } from "../state/state.ts"
@@ -202,7 +202,7 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
     function*(call: Call, id: CallIds.CallId | undefined, key?: string, lookup?: Lookup) {
       if (activation.isLost()) return yield* repeat
       if (id !== undefined) {
-        const age = (id.age ?? 0) + monotonicNow(clock) - call.arrivedAt
+        const age = (id.age ?? 0) + monotonicMillis(clock) - call.arrivedAt
         const reply = age > definition.callRetention ? null : activation.calls.find(id)
         if (reply === null) return yield* fail(new Errors.CallExpired({ entity, kind: "Forgotten" }))
         if (reply !== undefined) return yield* replay(call, reply)

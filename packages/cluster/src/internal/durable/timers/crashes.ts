@@ -15,11 +15,11 @@
  * A crash also raises the counters of the healthy timers that were running with a mark. `isolate` separates them from
  * the faulty timer.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import type { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Semaphore from "effect/Semaphore"
-import { monotonicNow } from "../../monotonicNow.ts"
 import type { StoredTimer } from "../state/row.ts"
 
 /** Number of timers with `crashes` = 1 that can run at once, for each entity type. */
@@ -33,7 +33,7 @@ const groupSize = 16
 export const make = (clock: Clock, hasShards: boolean) => {
   // `acquiredAt` (by shard) and `interruptedAt` are times of the monotonic clock.
   let acquiredAt = new Map<string, number>()
-  let interruptedAt = monotonicNow(clock)
+  let interruptedAt = monotonicMillis(clock)
   /**
    * The semaphores that `isolate` uses for each entity type:
    *
@@ -47,7 +47,7 @@ export const make = (clock: Clock, hasShards: boolean) => {
   return {
     /** Records the shards that this runner has now. */
     onShards: (shards: ReadonlyArray<string>): void => {
-      const now = monotonicNow(clock)
+      const now = monotonicMillis(clock)
       acquiredAt = new Map(shards.map((shard) => [shard, acquiredAt.get(shard) ?? now]))
     },
 
@@ -58,7 +58,7 @@ export const make = (clock: Clock, hasShards: boolean) => {
      * `onShards` alone is not enough, because it misses a shard that leaves and returns between two of its calls.
      */
     onInterrupt: (): void => {
-      interruptedAt = monotonicNow(clock)
+      interruptedAt = monotonicMillis(clock)
     },
 
     /**
@@ -67,7 +67,7 @@ export const make = (clock: Clock, hasShards: boolean) => {
      */
     suspectsOf: (shard: string, timers: ReadonlyArray<StoredTimer>): ReadonlyArray<StoredTimer> => {
       const now = clock.currentTimeMillisUnsafe()
-      const ownedFor = monotonicNow(clock) -
+      const ownedFor = monotonicMillis(clock) -
         Math.max(interruptedAt, hasShards ? acquiredAt.get(shard) ?? Infinity : -Infinity)
       // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future, a
       // former owner with a clock that is ahead has created the timer. That owner may also have started it, so the

@@ -2,10 +2,10 @@
  * Tracks the timers that keep failing. Computes the pause before their next attempt, and reports the problem
  * `TimersFail` in the status of the node.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import type { Status } from "@effect-gossip/core/node/Status"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { monotonicNow } from "../../monotonicNow.ts"
 import { typeOf, unescape } from "../../names.ts"
 
 /** Returns the milliseconds until the next attempt: 1 s after the first failure, doubling up to 10 minutes. */
@@ -36,7 +36,7 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
   const entries = new Map<string, Failure>()
 
   const prune = () => {
-    const now = monotonicNow(clock)
+    const now = monotonicMillis(clock)
     for (const [name, { nextAttempt }] of entries) if (nextAttempt + gracePeriod < now) entries.delete(name)
   }
 
@@ -60,7 +60,7 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
       entries.delete(name)
       const [oldest] = entries.keys()
       if (oldest !== undefined && entries.size >= maxEntries) entries.delete(oldest)
-      entries.set(name, { key, failures, nextAttempt: monotonicNow(clock) + pause })
+      entries.set(name, { key, failures, nextAttempt: monotonicMillis(clock) + pause })
     },
     delete: (name: string) => entries.delete(name)
   }

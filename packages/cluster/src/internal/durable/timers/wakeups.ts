@@ -5,6 +5,7 @@
  * timers to the schedule directly. So a new timer does not wait for a poll, and polls can be rare. Each entity type has
  * its own schedule and limits, so that its backlog delays no other type.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import type { Sharding } from "effect/cluster/Sharding"
@@ -14,7 +15,6 @@ import * as FiberSet from "effect/FiberSet"
 import * as Semaphore from "effect/Semaphore"
 import type { Due, DueQuery, EntityStore } from "../../../EntityStore.ts"
 import { reasonOf } from "../../messages/errors.ts"
-import { monotonicNow } from "../../monotonicNow.ts"
 import { escapeType, typeOf } from "../../names.ts"
 import { CurrentNode, isTestClient, otherShards } from "../../shards/placement.ts"
 import * as Crashes from "./crashes.ts"
@@ -123,7 +123,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     const type = types.get(typeOf(key))
     if (type === undefined) return
     const { awake, scheduled } = type
-    const paused = (failing.get(key)?.nextAttempt ?? -Infinity) - monotonicNow(clock)
+    const paused = (failing.get(key)?.nextAttempt ?? -Infinity) - monotonicMillis(clock)
     const at = paused > 0 ? Math.max(time, Math.ceil(now() + paused)) : time
     const former = scheduled.get(key)
     if (at - now() > horizon) return
@@ -177,7 +177,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const pollIfNeeded = Effect.gen(function*() {
     const shards = node?.shards.filter(sharding.hasShardId).map(String)
     crashes?.onShards(shards ?? [])
-    const at = monotonicNow(clock)
+    const at = monotonicMillis(clock)
     const isNeeded = at - polled.at >= pollInterval || shards?.some((shard) => !polled.shards.has(shard)) === true
     if (isNeeded) yield* poll(shards, now() + horizon)
     polled = { at: isNeeded ? at : polled.at, shards: new Set(shards) }

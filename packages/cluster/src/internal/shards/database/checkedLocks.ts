@@ -12,6 +12,7 @@
  * A slow `acquire` also continues in the background after its timeout. The next `acquire` returns the locks that it has
  * got.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as Clock from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
@@ -55,7 +56,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   const clock = yield* Clock.Clock
   const scope = yield* Effect.scope
   const { expiration, interval } = lockTimes(yield* ShardingConfig)
-  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const now = () => monotonicMillis(clock)
 
   const grants = new Map<string, Grant>()
   const acquiring = yield* Semaphore.make(1)

@@ -9,6 +9,7 @@
  * recovery would free the locks at the first error or timeout. After one failed attempt to connect, it would also wait
  * for a third of `shardLockExpiration`.
  */
+import { monotonicMillis } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import { Status } from "@effect-gossip/core/node/Status"
@@ -49,7 +50,7 @@ const reserving = (sql: SqlClient, session: LockSession.LockSession): SqlClient 
 
 export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryTimes) {
   const clock = yield* Clock.Clock
-  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const now = () => monotonicMillis(clock)
   const scope = yield* Effect.scope
   const config = yield* ShardingConfig
   const { id: node } = yield* (yield* Membership).self
