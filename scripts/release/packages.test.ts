@@ -77,6 +77,11 @@ describe("the published packages", () => {
     assert.match(rangesOf(/^(effect$|@effect\/)/).join(), /^~\d+\.\d+\.\d+$/)
   })
 
+  it("accept no older Effect than the one that the tests use", () => {
+    const tested = JSON.parse(fs.readFileSync(path.join(root, "node_modules/effect/package.json"), "utf8")).version
+    assert.strictEqual(rangesOf(/^effect$/).join(), `~${tested}`)
+  })
+
   it("have guides that install this version of Effect's packages, because npm refuses a later one", () => {
     const text = fs.globSync(["README.md", "docs/**/*.md", "packages/*/README.md"], { cwd: root })
       .map((file) => fs.readFileSync(path.join(root, file), "utf8")).join("")

@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 
 /** The versions of `effect` that the peer dependency allows. */
-const testedVersions = "~4.2.1"
+const testedVersions = "~4.2.2"
 
 /**
  * Makes an effect that logs a warning the first time that it runs. `change` says which detail of Effect has changed,
