@@ -51,6 +51,12 @@
  * immediately. During a partition, each side sees only the entries of its own members. Several nodes can publish the
  * same key, so presence is not a lock.
  *
+ * **Details**
+ *
+ * A service itself is cheap, so a node can have hundreds of them. While nothing changes, the node sends one small datagram
+ * every 5 s for all its services together. Presence repairs losses with this protocol of its own, which ignores the
+ * node's `PeerSelection` and the `mode` of anti-entropy.
+ *
  * @stability unstable
  * @since 0.1.0
  */
@@ -74,8 +80,7 @@ import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
 import type { MembershipError, MetadataTooLarge } from "../membership/errors.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import {
   CollectionClosed,
   CollectionRefused,
@@ -381,7 +386,7 @@ const Names = Schema.Struct({ name: ClusterName })
 interface Parts<K, V> extends Running {
   readonly name: string
   readonly service: string
-  readonly node: Kernel
+  readonly node: LocalNode["Service"]
   readonly settings: typeof PresenceOptions.Type
   readonly keys: Binary<K>
   readonly values: Binary<V>
@@ -391,7 +396,7 @@ const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>, G>
 ) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { name } = yield* decode(Names, { name: id })
   const settings = yield* decode(PresenceOptions, options)
   const running = yield* (yield* PresenceLists).open

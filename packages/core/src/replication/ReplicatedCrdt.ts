@@ -55,8 +55,7 @@ import { Listeners } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import {
   type CollectionClosed,
   CounterOverflow,
@@ -280,7 +279,7 @@ const stateKey = new Uint8Array(0)
 
 const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt, ...options }: Options<C>) {
   type State = Crdt.StateOf<C>
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { replica } = yield* Replication
   const { maxValueSize, waitForSync } = yield* decode(CrdtOptions, options)
   const { store } = crdt.kind

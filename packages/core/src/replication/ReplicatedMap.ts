@@ -67,8 +67,7 @@ import { Listeners } from "../internal/listeners.ts"
 import { decode } from "../internal/optionSchema.ts"
 import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
-import { Kernel } from "../node/kernel.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
+import { LocalNode } from "../node/LocalNode.ts"
 import {
   type CollectionClosed,
   fail,
@@ -240,7 +239,7 @@ export interface ReplicatedMap<K, V> {
 
   /**
    * Sets several keys. All new values become visible at this node at the same time. A durable store writes either all
-   * of them or none. Returns the version of the last write.
+   * of them or none. Another node may see some of the keys before the rest. Returns the version of the last write.
    */
   readonly setAll: (
     entries: Iterable<readonly [key: K, value: V]>,
@@ -281,16 +280,20 @@ export interface ReplicatedMap<K, V> {
   /**
    * Entries that this node has dropped, because another member reported them as deleted. A node drops entries if it was
    * absent for a long time, and the tombstones of deleted keys were removed in the meantime. The node keeps dropped
-   * entries for the `retention` of `Replication.Options`, or until their keys are written again.
+   * entries for the `retention` of `Replication.Options`, or until their keys are written again. Waits for the first sync,
+   * as all reads do.
    */
-  readonly dropped: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>>
+  readonly dropped: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>, SyncError>
 
   /**
    * Restores all `dropped` entries on all nodes, and returns how many were restored. Use it if the entries were not
    * really deleted. A member can report a live key as deleted if it was cut off for longer than the `retention` of
-   * `Replication.Options`. Fails like `set` if the entries do not fit, or if the store fails.
+   * `Replication.Options`. Keys that were really deleted return too, so look at `dropped` first.
+   *
+   * Waits for the first sync, so that it does not replace a newer value of the cluster. Fails like `awaitSynced`, and like
+   * `set` if the entries do not fit, or if the store fails.
    */
-  readonly restoreDropped: Effect.Effect<number, WriteError>
+  readonly restoreDropped: Effect.Effect<number, WriteError | SyncError>
 
   /**
    * Starts with an event for each current entry, and continues with each change.
@@ -318,6 +321,8 @@ export interface ReplicatedMap<K, V> {
    * Waits until a write is stable, which means that every live member has it. Suspected members count as live. A write
    * cannot become stable while a live member has not opened the map. Fails with `NotStable` after the timeout. The
    * error names members that may lack the write. The write itself remains valid.
+   *
+   * A new node does not know the members yet, so no write is stable before the first sync, even with `waitForSync: false`.
    */
   readonly awaitStable: (
     version: Version,
@@ -427,7 +432,7 @@ const finite = (timeToLive: number): number | undefined => timeToLive === Infini
 /** The services and settings that the reading and the writing functions of a map share. */
 interface MapParts<K, V> {
   readonly id: string
-  readonly node: Kernel
+  readonly node: LocalNode["Service"]
   readonly settings: typeof MapOptions.Type
   readonly keys: Binary<K>
   /** Also handles the keys that only an older, less strict schema has accepted. */
@@ -443,7 +448,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>>
 ) {
-  const node = yield* Kernel
+  const node = yield* LocalNode
   const { replica } = yield* Replication
   const settings = yield* decode(MapOptions, options)
   const keys = binary(options.key)
@@ -498,8 +503,8 @@ const make = Effect.fnUntraced(function*<K, V>(
     get: (key) =>
       synced.read(Effect.suspend(() => Effect.flatMapEager(encodeKey(key), (bytes) => valueOf(find(bytes))))),
     entries: synced.read(readAll(collection.entries)),
-    dropped: readAll(collection.dropped),
-    restoreDropped,
+    dropped: synced.read(readAll(collection.dropped)),
+    restoreDropped: synced.read(restoreDropped),
     size: synced.read(Effect.sync(() => collection.size().keys)),
     // not traced, because a tracing span would take a quarter of the write's time
     set: Effect.fnUntraced(function*(key: K, value: V, options?: SetOptions) {
