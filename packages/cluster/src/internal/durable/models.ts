@@ -169,7 +169,10 @@ export interface State<S, T = never, E = never> {
   readonly id: string
   /** The state, with the changes of the running handler. */
   readonly get: Effect.Effect<S>
-  /** Changes the state, and returns the new one. `f` must be pure, and must not modify its argument. */
+  /**
+   * Changes the state, and returns the new one. `f` must be pure, and must not modify its argument. Later handlers get a
+   * copy that the schema has made, without the fields that are outside the schema.
+   */
   readonly update: (f: (state: S) => S) => Effect.Effect<S>
   /** Adds an event to the history. Followers get it after the commit. */
   readonly emit: (event: E) => Effect.Effect<void>

@@ -110,10 +110,10 @@ export class Draft<S> {
   }
 
   #encodeState<T, E>({ state: format }: Definition<S, T, E>): Row.State<S> {
-    const { value } = this
-    if (value === this.#state.value) return this.#state
+    if (this.value === this.#state.value) return this.#state
     const former = this.#state.fields
-    const known = format.toJson(value)
+    // Keep a copy in place of the handler's object, so that the entity has the same state before and after a reload.
+    const { json: known, value } = format.copy(this.value)
     const all = former === undefined ? known : UnknownFields.keep(former.all, former.known, known)
     const stored = { ...this.#state.stored, ...format.toStored(all) }
     return { value, stored, fields: former && { all, known } }
