@@ -1,10 +1,10 @@
 /** Generates programs for a subject, and runs them on one to three whole nodes whose clocks differ. */
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import * as assert from "node:assert"
 import { between, of, oneOf } from "../support/arbitraries.ts"
 import { type Command, type Lend, scribble, show, type Subject } from "./subject.ts"
 
@@ -68,6 +68,8 @@ const simulate = <A>(
       const clients = new Map<string, unknown>()
       for (const [index, name] of sim.running().entries()) {
         if (skews[index] !== 0) yield* sim.inject(Fault.clockJump(name, skews[index]!))
+        // Each subject needs another service, which its own layer provides.
+        // @effect-diagnostics-next-line anyUnknownInErrorContext:off
         clients.set(name, yield* sim.on(name, subject.open))
       }
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: "250 millis" })

@@ -90,6 +90,9 @@ const deploy = (
     }))
 }
 
+const reasonOf = <A>(write: Effect.Effect<A, { readonly reason: { readonly _tag: string } }>) =>
+  Effect.match(write, { onFailure: ({ reason }) => reason._tag, onSuccess: () => undefined })
+
 describe("an entry whose key", () => {
   for (const change of changes) {
     it(`${change.title} is named in the warning, and can be deleted with \`overwriteUnreadable\``, () => {
@@ -97,7 +100,7 @@ describe("an entry whose key", () => {
         change,
         Effect.fnUntraced(function*({ log, newer, older, sim }) {
           assert.include(log.join("\n"), `cannot read the entry of ${change.text}: `)
-          assert.strictEqual((yield* Effect.flip(newer.delete(change.key))).reason._tag, "InvalidKey")
+          assert.strictEqual(yield* reasonOf(newer.delete(change.key)), "InvalidKey")
           yield* newer.delete(change.key, { overwriteUnreadable: true })
           yield* sim.advance("1 second")
           assert.deepStrictEqual([yield* older.entries, yield* newer.entries], [[], []])
@@ -111,8 +114,7 @@ describe("an entry whose key", () => {
       { before: Schema.String, after: Schema.Boolean, key: "home" },
       Effect.fnUntraced(function*({ log, newer }) {
         assert.include(log.join("\n"), "cannot read the entry of the bytes ")
-        const error = yield* Effect.flip(newer.delete("home", { overwriteUnreadable: true }))
-        assert.strictEqual(error.reason._tag, "InvalidKey")
+        assert.strictEqual(yield* reasonOf(newer.delete("home", { overwriteUnreadable: true })), "InvalidKey")
       })
     )
   })
