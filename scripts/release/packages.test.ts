@@ -77,7 +77,8 @@ describe("the published packages", () => {
     assert.match(rangesOf(/^(effect$|@effect\/)/).join(), /^~\d+\.\d+\.\d+$/)
   })
 
-  it("accept no older Effect than the one that the tests use", () => {
+  // the nightly run tries a newer Effect on purpose
+  it.skipIf("TRIED_EFFECT" in process.env)("accept no older Effect than the tested one", () => {
     const tested = JSON.parse(fs.readFileSync(path.join(root, "node_modules/effect/package.json"), "utf8")).version
     assert.strictEqual(rangesOf(/^effect$/).join(), `~${tested}`)
   })
