@@ -15,7 +15,7 @@ groups:
           severity: critical
         annotations:
           summary: "A node of {{ $labels.job }} does not see {{ $value }} of the running nodes."
-          remedy: "Run `effect-gossip doctor`, which shows who sees whom. Check the firewall, the seeds and the keys."
+          remedy: "Run `effect-gossip doctor` with `--url` for each node, to see who sees whom. Check the firewall, the seeds and the keys."
 
       - alert: GossipNodeError
         # the excluded kind has a rule of its own
@@ -25,7 +25,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} fails at a task: {{ $labels.kind }}."
-          remedy: "Run `effect-gossip doctor`, or read `/status` of this node. Both state the cause and what to do."
+          remedy: "Run `effect-gossip doctor` on this machine, or read `/status` with the `GOSSIP_HTTP_TOKEN` of the node. Both state the cause and what to do."
 
       - alert: GossipShardsWithoutOwner
         expr: max by (job, namespace) (gossip_shards_without_owner) > 0
@@ -44,7 +44,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has a lasting problem: {{ $labels.kind }}."
-          remedy: "Run `effect-gossip doctor`, or read `/status` of this node. Both state the cause and what to do."
+          remedy: "Run `effect-gossip doctor` on this machine, or read `/status` with the `GOSSIP_HTTP_TOKEN` of the node. Both state the cause and what to do."
 
       - alert: GossipLeasesLost
         expr: increase(gossip_lease_changes{change="Lost"}[10m]) > 0
@@ -52,7 +52,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has lost leases, and has interrupted the work under them."
-          remedy: "Check the latency of the lease store, and look for stalls. Or raise the lease duration."
+          remedy: "Check the latency of the lease store, and look for stalls. Or raise `GOSSIP_LEASE_DURATION`."
 
       - alert: GossipSlowPropagation
         # needs the option `canaryInterval`, with a value of at most 2 minutes
@@ -86,7 +86,9 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} keeps dropping messages: {{ $labels.reason }}."
-          remedy: "Publish less, speed up the subscribers, or raise the capacity of this queue."
+          remedy: >-
+            Publish less. For MailboxFull, raise `GOSSIP_MAILBOX_CAPACITY`. For SendQueueFull, raise `GOSSIP_SEND_CAPACITY`.
+            For TopicBufferFull, speed up the subscribers, or raise `capacity` in `Topic.Service`.
 
       - alert: GossipNodeDefect
         expr: increase(gossip_restarts[10m]) > 0

@@ -410,7 +410,8 @@ export class Livelock extends Schema.TaggedError<Livelock>()("Livelock", {
 }) {
   override get message() {
     return `more than ${this.limit} tasks ran ${at(this.elapsed)} without advancing time: a loop never sleeps, or ` +
-      "sleeps for 0 ms (raise `maxTasksPerInstant` if all tasks are necessary)"
+      "sleeps for 0 ms (if all tasks are necessary, let the loop sleep now and then. `VirtualTime` also has the " +
+      "option `maxTasksPerInstant`, but a simulation does not)"
   }
 }
 

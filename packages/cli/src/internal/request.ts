@@ -108,7 +108,8 @@ const remedyOf = ({ body, status }: RequestError): string => {
   if (status === 401) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."
   if (status === 403 && body) return body
   if (status === undefined) return "Check that the process runs, is not frozen, and can be reached. Or raise --timeout."
-  return "Check that --url has the port and the prefix of GossipHttp, and that the node has this release."
+  return "Check that --url has the GOSSIP_HTTP_PORT of the node, or the port and the prefix of GossipHttp, and that the "
+    + "node has this release."
 }
 
 /** Converts a failed request into the `Failure` that ends the command, with advice for the user. */

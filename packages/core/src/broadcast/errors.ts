@@ -20,7 +20,8 @@ export class PayloadTooLarge extends Schema.TaggedError<PayloadTooLarge>()("Payl
   limit: Schema.Int
 }) {
   override get message() {
-    return `a payload of ${this.size} bytes is above the limit of ${this.limit} bytes: publish a reference to the data, or raise maxPayloadSize and maxRequestSize at all nodes`
+    return `a payload of ${this.size} bytes is above the limit of ${this.limit} bytes: publish a reference to the data. ` +
+      "With Effect, you can also raise the options `broadcast.maxPayloadSize` and `maxRequestSize` at all nodes"
   }
 }
 
@@ -36,7 +37,7 @@ export class PublishQueueFull extends Schema.TaggedError<PublishQueueFull>()("Pu
   limit: Schema.Int
 }) {
   override get message() {
-    return `could not publish on topic ${this.topic}, because the waiting messages have reached the limit of ${this.limit} bytes (maxQueuedBytes): await each call, or use a bounded concurrency, such as 256 calls at a time`
+    return `could not publish on topic ${this.topic}, because the waiting messages have reached the limit of ${this.limit} bytes (broadcast.maxQueuedBytes): await each call, or use a bounded concurrency, such as 256 calls at a time`
   }
 }
 

@@ -12,7 +12,7 @@ const absences = {
   MemberDied: {
     severity: "Warning",
     cause: "died without leaving: a crash, a stall or a split of the network.",
-    remedy: "Check the process and the network, or remove the member with `effect-gossip forget`."
+    remedy: "Check the process and the network, or remove the member with `effect-gossip forget NAME`."
   },
   // A suspicion can last this long with ClusterBus, which declares a member dead only if a majority agrees.
   LongSuspicion: {

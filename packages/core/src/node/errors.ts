@@ -16,7 +16,7 @@ import * as Schema from "effect/Schema"
  */
 export class Unprotected extends Schema.TaggedError<Unprotected>()("Unprotected", { address: Schema.String }) {
   override get message() {
-    return `anyone on the network could control the node at ${this.address}: set the option keys (GOSSIP_KEYS) to the output of "openssl rand -base64 32", use TLS, or bind to 127.0.0.1. To accept the risk, set insecure: true`
+    return `anyone on the network could control the node at ${this.address}: set the option keys (GOSSIP_KEYS) to the output of "openssl rand -base64 32", use TLS, or bind to 127.0.0.1. To accept the risk, set insecure: true (GOSSIP_INSECURE=true)`
   }
 }
 

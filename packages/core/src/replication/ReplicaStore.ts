@@ -373,7 +373,12 @@ const make = <E>(
     const { losses } = log
     for (const { isTail, piece, problem } of losses) {
       const text = `lost stored data of ${collection} in ${piece}: ${problem}`
-      yield* Effect.logWarning(isTail ? `${text}. Either a commit was not finished, or the file was cut off` : text)
+      const cause = isTail
+        ? ". Either a commit was not finished, or the file was cut off. After a crash, this is harmless. Otherwise check"
+        : ". Check"
+      yield* Effect.logWarning(
+        `${text}${cause} the disk. If another node has the data, restart this node with an empty store`
+      )
     }
     return {
       load: Effect.map(log.contents, ({ entries, isDamaged, meta }) => ({

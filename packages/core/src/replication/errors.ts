@@ -72,7 +72,8 @@ export class EntryTooLarge extends Schema.TaggedError<EntryTooLarge>()("EntryToo
 }) {
   override get message() {
     const option = this.what === "key" ? "maxKeySize" : "maxValueSize"
-    return `a ${this.what} of ${this.size} bytes is above the limit of ${this.limit} bytes of ${this.collection}: store the data elsewhere, or raise ${option} at all nodes`
+    return `a ${this.what} of ${this.size} bytes is above the limit of ${this.limit} bytes of ${this.collection}: store the data elsewhere. ` +
+      `If you have defined it as an Effect service, you can also raise ${option} in that definition, at all nodes`
   }
 }
 
@@ -89,7 +90,8 @@ export class ReplicaFull extends Schema.TaggedError<ReplicaFull>()("ReplicaFull"
 }) {
   override get message() {
     const option = this.what === "keys" ? "maxKeys (for presence, maxEntries)" : "maxBytes"
-    return `${this.collection} has reached its limit of ${this.limit} ${this.what}: delete entries that are no longer needed, or raise ${option} at all nodes`
+    return `${this.collection} has reached its limit of ${this.limit} ${this.what}: delete entries that are no longer needed. ` +
+      `If you have defined it as an Effect service, you can also raise ${option} in that definition, at all nodes`
   }
 }
 
@@ -341,7 +343,7 @@ export class StoreDamaged extends Schema.TaggedError<StoreDamaged>()("StoreDamag
 }) {
   override get message() {
     const losses = this.losses.map(({ piece, problem }) => `${piece}: ${problem}`).join("; ")
-    return `the stored data of ${this.collection} are damaged (${losses}): restore a backup, or set onDamage to "recover" to open the intact data`
+    return `the stored data of ${this.collection} are damaged (${losses}): restore a backup, or set onDamage to "recover" (GOSSIP_ON_DAMAGE=recover) to open the intact data`
   }
 }
 

@@ -66,7 +66,10 @@ const openCollection = Effect.fnUntraced(
     )
 
     const warn = (other: string, problem: string) =>
-      Effect.logWarning(`could not merge the unused store ${other}, so its last writes may be missing: ${problem}`)
+      Effect.logWarning(
+        `could not merge the unused store ${other}, so its last writes may be missing: ${problem}. `
+          + "The next start tries again. Check that the disk has space, and that the files of this store are intact"
+      )
     const merge = Effect.fnUntraced(function*(other: string) {
       if (options?.mergeStores === undefined) return
       const data = yield* Effect.scoped(Effect.flatMap(openAt(other), ({ load }) => load))

@@ -129,7 +129,8 @@ export const make = Effect.fnUntraced(function*(options: {
 
   const fork = Effect.runForkWith(context)
   socket.once("close", () => {
-    if (!shutdown.begun()) fork(Effect.logError("the UDP socket has closed: this node receives no more datagrams"))
+    if (shutdown.begun()) return
+    fork(Effect.logError("the UDP socket has closed: this node receives no more datagrams. Restart the process"))
   })
 
   const mutex = Semaphore.makeUnsafe(1)

@@ -165,7 +165,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     if (lane === retries && isWorking()) return
     lane.failures++
     if (lane.failures === 1 && lane === main) {
-      yield* Effect.logWarning("the entity store has failed, so calls wait", cause)
+      yield* Effect.logWarning("the entity store has failed, so calls wait. Check the database", cause)
     }
     yield* Effect.sleep(pause(lane.failures))
   })

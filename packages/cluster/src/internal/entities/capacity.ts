@@ -37,7 +37,9 @@ export const makeEntityLimit = Effect.fnUntraced(function*(
     nodes: [id],
     about,
     message: `The runner has reached maxResidentEntities (${limit}) for ${about}, so ${consequence}.`,
-    remedy: "If this lasts, raise maxResidentEntities in shardingConfig, lower maxIdleTime, or add runners."
+    remedy:
+      "If this lasts, raise `shardingConfig.maxResidentEntities` of `GossipCluster.layer`, lower `maxIdleTime` in " +
+      "the entity's `toLayer`, or add runners."
   }
   yield* status.addProblems(
     { kind: "TooManyEntities", severity: "Warning" },

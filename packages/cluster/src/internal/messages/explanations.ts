@@ -83,7 +83,8 @@ const explainError = (error: unknown, call: string): Error | undefined => {
   }
   if (error instanceof ClusterError.MailboxFull) {
     const cause = "the entity has too many open calls, or its runner has too many entities. " +
-      "See mailboxCapacity and maxResidentEntities"
+      "Raise mailboxCapacity in the options of the entity's toLayer, or maxResidentEntities in the shardingConfig of " +
+      "GossipCluster.layer"
     return withCause(new ClusterError.MailboxFull({ address: error.address }), cause)
   }
   if (error instanceof ClusterError.AlreadyProcessingMessage) {

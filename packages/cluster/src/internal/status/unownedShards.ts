@@ -20,7 +20,8 @@ export const shardsWithoutOwner = Metric.gauge("gossip_shards_without_owner", {
 const gracePeriodSeconds = 10
 
 const remedy = "Check that the runners reach each other, and their lease store or database. " +
-  "All processes need the same option `storage`. An entity that is slow to stop also holds up its shard"
+  "All processes need the same option `storage` of `GossipCluster.layer`. " +
+  "An entity that is slow to stop also holds up its shard"
 
 export const layer = Layer.effectDiscard(Effect.gen(function*() {
   const status = yield* ClusterStatus

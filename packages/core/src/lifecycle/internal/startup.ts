@@ -120,7 +120,7 @@ const unknownStart: Readiness.Missing = {
     + "Provide the node with `Gossip.provideNode` instead of `Layer.provide`"
 }
 
-const remedy = "Check the option `seeds`"
+const remedy = "Check the option `seeds` (GOSSIP_SEEDS) if you use it, and the firewall"
 
 const describeAlone = (timeout: number): string =>
   `no ready seed has answered within ${timeout / 1000} s, so this node continues alone. `

@@ -15,6 +15,6 @@ export const deadRetention = duration("24 hours", { minimum: "1 second", maximum
 
 /**
  * Maximum number of known members, dead ones included, 1 to 1,000,000. Default: 16,384. If there are more members, the
- * node drops those that have been dead for the longest time.
+ * node drops those that have been dead for the longest time. If no member has died or left, it refuses the new member.
  */
 export const maxMembers = integer(16_384, { minimum: 1, maximum: 1_000_000 })

@@ -32,7 +32,7 @@ export const checkProtection = Effect.fnUntraced(function*(options: {
     if (found?.value === undefined) continue
     yield* Effect.logWarning(
       `${variable} is set, but this node has no cluster key. `
-        + "Pass the option `keys`, or use `Gossip.layerFromEnv`, which reads GOSSIP_KEYS"
+        + "Pass the option `keys`, or set GOSSIP_KEYS. `Gossip.layer` reads no variables, but `Gossip.layerFromEnv` does"
     )
   }
   if (options.insecure) return

@@ -24,6 +24,7 @@ interface Options {
 }
 
 const remedy = "Read the stack trace in the log of this node"
+const report = "Report this stack trace to the author of the protocol"
 
 /** Returns the function that the node runs after each defect. */
 export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportProblem, status }: Options) => {
@@ -48,7 +49,10 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
       return yield* Effect.logError(`the protocol ${name} failed with a defect while it was stopping`, cause)
     }
     reportProblem(`the protocol ${name} has had a defect`, { kind: "Defect", about: name, remedy })
-    yield* Effect.logError(`the protocol ${name} has a defect, and restarts without the input that caused it`, cause)
+    yield* Effect.logError(
+      `the protocol ${name} has a defect, and restarts without the input that caused it. ${report}`,
+      cause
+    )
     if (supervised.defectsInRow === 1) delays.set(supervised, yield* Schedule.toStepWithSleep(defectRetryPolicy))
     if (yield* Effect.isSuccess(delays.get(supervised)!(cause))) return inStep(() => restart(supervised))
 
@@ -57,6 +61,8 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
     inStep(() =>
       giveUp(supervised, new GossipError({ reason: new GaveUp({ restarts: supervised.restarts, cause: defect }) }))
     )
-    yield* isEssential ? Effect.logFatal(`${text}, so the node ends`, cause) : Effect.logError(text, cause)
+    yield* isEssential
+      ? Effect.logFatal(`${text}, so the node ends. Restart the process. ${report}`, cause)
+      : Effect.logError(`${text}. Restart the process. ${report}`, cause)
   })
 }

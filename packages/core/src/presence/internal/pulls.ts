@@ -278,7 +278,8 @@ export class Pulls {
     this.#context.drop("PresenceFull")
     this.#context.warn(
       "PresenceFull",
-      `refused presence entries of ${list.owner}, because they exceed the limits. Raise \`maxEntries\` and \`maxBytes\``,
+      `refused presence entries of ${list.owner}, because they exceed the limits. ` +
+        "Raise `maxEntries` and `maxBytes` in `Presence.Service`, at all nodes",
       { kind: "WritesRefused", about: "presence" }
     )
   }

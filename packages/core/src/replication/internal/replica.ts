@@ -624,7 +624,9 @@ const reportEvent = (node: Kernel, settings: Settings, counts: Counts, event: Re
       const time = Duration.format(Duration.millis(settings.retention))
       warn(
         `Dropped ${collection} ${peer}`,
-        `dropped ${count} entries of ${collection}, because ${peer} reports that they were deleted. If that is wrong, call \`restoreDropped\` of the map within ${time}`,
+        `dropped ${count} entries of ${collection}, because ${peer} reports that they were deleted. ` +
+          "If that is wrong, write them again. If you have defined the map with `ReplicatedMap.Service`, its " +
+          `\`restoreDropped\` does that at this node, within ${time}`,
         { kind: "EntriesDropped", about: collection }
       )
       break
@@ -633,7 +635,9 @@ const reportEvent = (node: Kernel, settings: Settings, counts: Counts, event: Re
       const { collection, peer } = event
       warn(
         `LateWrites ${collection}`,
-        `updates of ${collection} may be lost, because this node and ${peer} were separated for longer than \`retention\`. Raise the option \`replication.retention\` if nodes can be away for so long`,
+        `updates of ${collection} may be lost, because this node and ${peer} were separated for longer than the retention. ` +
+          "Check the data, and repeat the missing updates. " +
+          "With Effect, raise `replication.retention` at all nodes if they can be away for so long",
         { kind: "LateWrites", about: collection }
       )
       break
@@ -659,8 +663,12 @@ const reportEvent = (node: Kernel, settings: Settings, counts: Counts, event: Re
   }
 }
 
+const limitsAdvice = ". Store less data. If you have defined the collection as an Effect service, give it the same " +
+  "limits at all nodes, or raise them"
+
 const advice: Partial<Record<Refusal, string>> = {
-  Full: ". Give the collection the same limits at all nodes, or raise them",
+  Full: limitsAdvice,
+  TooLarge: limitsAdvice,
   Malformed: ". Another node may use the name for another kind of CRDT: give each kind its own name"
 }
 

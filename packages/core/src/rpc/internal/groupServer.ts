@@ -89,7 +89,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   /** Each defect of a handler ends here. That includes a result that is too large, or that violates its schema. */
   const onDefect = (tag: string, cause: Cause.Cause<unknown>): void => {
     reportDefect(`the handler of ${tag}`, cause)
-    fork(limitDefects(annotate(Effect.logError(`the handler of ${tag} has a defect`, cause))))
+    fork(limitDefects(annotate(Effect.logError(`the handler of ${tag} has a defect. Fix the handler`, cause))))
   }
 
   /**

@@ -70,7 +70,9 @@ const exchange = Effect.fnUntraced(function*(stream: Tls.TLSSocket, own: Greetin
   return yield* Effect.orElseSucceed(decodeGreeting(text), () => undefined)
 })
 
-const advice = "Each node needs a current certificate for servers and clients, from an authority in `ca`"
+const advice =
+  "Each node needs a current certificate for servers and clients, from an authority in the file `tls.ca` " +
+  "(GOSSIP_TLS_CA)"
 
 interface Hints {
   readonly isPeerReady?: boolean | undefined

@@ -25,7 +25,10 @@ const checkName = ({ certificate }: Credentials, name: string | undefined) => {
   if (name === undefined || hasName(certificate, name)) return Effect.void
   const names = certificate.subjectAltName ?? certificate.subject
   return Effect.fail(
-    invalid("cert", `the node has the name ${name}, but its certificate is for ${names}. Set the option name`)
+    invalid(
+      "cert",
+      `the node has the name ${name}, but its certificate is for ${names}. Set the option name (GOSSIP_NAME)`
+    )
   )
 }
 
@@ -42,7 +45,12 @@ export const make = Effect.fnUntraced(function*(paths: Files, onRefusal: Refusal
     yield* Effect.logInfo(`read new TLS files. The certificate is valid until ${credentials.certificate.validTo}`)
   }).pipe(
     Effect.catch(({ message }) =>
-      Effect.sync(() => onRefusal("BadTlsFiles", `this node keeps its former TLS files: ${message}`))
+      Effect.sync(() =>
+        onRefusal(
+          "BadTlsFiles",
+          `this node keeps its former TLS files: ${message}. Repair the files, or renew the certificate`
+        )
+      )
     )
   )
 

@@ -179,7 +179,11 @@ export const make = <S, T, E>(
     const isRequestToRetry = error instanceof StaleRead || error instanceof UnknownResult
     if (!isRequestToRetry) monitor.reportDefect(`a timer of ${key}`, cause)
     const pause = pauseAfter(timer.failures + 1)
-    const log = Effect.logWarning(`a timer of ${key} has failed, and runs again in ${pause / 1000} s`, cause)
+    const log = Effect.logWarning(
+      `a timer of ${key} has failed, and runs again in ${pause / 1000} s. ` +
+        "Repair the cause, or let `onTimer` give up when its count of `failures` is too high",
+      cause
+    )
     return postpone(timer, pause, { crashes: undefined, retries: calls.retriesAfter(cause) }, log)
   }
 

@@ -27,6 +27,8 @@ import { firstDelay, retryDelay, Seeds } from "./seeds.ts"
 /** The description of the failure if a request turns out to have reached this node itself. */
 export const ownAddress = "this is the node's own address"
 
+const remedy = "If other nodes run, check their addresses and the firewall"
+
 /** A seed that did not answer, and the reason. */
 export interface SeedFailure {
   readonly seed: Address
@@ -370,7 +372,7 @@ export class Joining {
     this.#hasWarned = true
     const names = this.#seeds.all.slice(0, maxContacts).map(describeSeed)
     const seeds = names.length === 0 ? "" : ` (seeds: ${names.join(", ")})`
-    context.log("Warn", `this node runs alone: no other node answers. It keeps trying${seeds}`)
+    context.log("Warn", `this node runs alone: no other node answers. It keeps trying${seeds}. ${remedy}`)
   }
 
   // ---------------------------------------------------------------------------
@@ -472,7 +474,10 @@ export class Joining {
     const problems = failures.map(({ problem, seed }) =>
       problem.startsWith(seed) ? problem.replace(seed, describeSeed(seed)) : `${describeSeed(seed)} (${problem})`
     )
-    context.log("Warn", `no seed answered, trying again in ${(delay / 1000).toFixed(1)} s: ${problems.join(", ")}`)
+    context.log(
+      "Warn",
+      `no seed answered, trying again in ${(delay / 1000).toFixed(1)} s: ${problems.join(", ")}. ${remedy}`
+    )
     this.#isRetrying = true
     const retry = ++this.#retries
     this.#state.context.setTimer(delay, () => {

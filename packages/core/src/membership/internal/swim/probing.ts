@@ -507,7 +507,7 @@ export class Probing {
     if (!hasRefuted || !context.isMissing(address) || now - target.changedAt >= unreachableTime) return false
     context.warn(
       "unreachable",
-      `${id} runs, but never answers this node at ${address}. Check the address that it advertises`,
+      `${id} runs, but never answers this node at ${address}. Check its option \`advertise\` (GOSSIP_ADVERTISE)`,
       {
         kind: "WrongAddress",
         severity: "Error",

@@ -666,7 +666,7 @@ export class Paths {
       `${
         this.#advertiser(to)
       }, which this node cannot reach${reason}. The node answers at ${source}, so this node sends to ` +
-        `${source} instead. Check the address that the node advertises`,
+        `${source} instead. Check the option \`advertise\` (GOSSIP_ADVERTISE) of that node`,
       { ...this.#wrongAddress(to, () => this.senders.route(to) !== to), severity: "Warning" }
     )
   }
@@ -678,7 +678,7 @@ export class Paths {
       `${
         this.#advertiser(to)
       }, which this node cannot reach (${refusal}): messages reach it only through other members. ` +
-        "Check the address that the node advertises",
+        "Check the option `advertise` (GOSSIP_ADVERTISE) of that node",
       this.#wrongAddress(to, () => this.senders.isMissing(to))
     )
   }
@@ -691,7 +691,8 @@ export class Paths {
       `datagrams of more than ${path.limit} bytes do not reach ${
         this.#describe(path.to)
       }: this node sends larger messages ` +
-        "over connections. The MTU of a tunnel or VPN may be smaller. A lower maxDatagramSize avoids the connections",
+        "over connections. If a tunnel or VPN drops large packets, lower the MTU of the network interfaces to that " +
+        "of the tunnel",
       this.#badPath("SmallDatagrams", path, () => path.limit > 0)
     )
   }
@@ -702,7 +703,7 @@ export class Paths {
     this.#context.warn(
       "blocked",
       `no datagram gets to ${this.#describe(path.to)} and back: this node sends to it over connections. ` +
-        `A firewall may block UDP port ${parts(path.to).port}`,
+        `A firewall may block UDP port ${parts(path.to).port}: open it in both directions`,
       {
         ...this.#badPath("BlockedUdp", path, () => path.limit === 0),
         remedy: `A firewall may block UDP port ${parts(path.to).port}: open it in both directions`,
@@ -719,7 +720,7 @@ export class Paths {
       kind: "WrongAddress",
       severity: "Error",
       nodes: [name ?? to],
-      remedy: "Check the address that the node advertises",
+      remedy: "Check the option `advertise` (GOSSIP_ADVERTISE) of that node",
       isActive: () => this.#nameOf(to) !== undefined && isActive()
     }
   }

@@ -29,8 +29,8 @@ export const separations: ReadonlySet<string> = new Set([
 const symptoms = new Set(["NotJoined", "Alone", "BlockedTcp"])
 
 /**
- * The kinds of problems that `BlockedTcp` on the same link explains. Their own remedies, such as a lower
- * `maxDatagramSize`, cannot help while connections fail.
+ * The kinds of problems that `BlockedTcp` on the same link explains. Their own remedies, such as publishing
+ * less, add nothing to that of `BlockedTcp`.
  */
 const symptomsOfBlockedTcp = new Set(["SmallDatagrams", "MemberLags"])
 

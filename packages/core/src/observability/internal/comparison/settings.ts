@@ -114,7 +114,8 @@ const checkLoopback = (documents: Documents): Array<Status.Problem> => {
     "Loopback",
     namesOf(hidden),
     `${subject(namesOf(hidden), "listens", "listen")} on a loopback address, which other machines cannot reach.`,
-    "Set `host` (GOSSIP_HOST) to 0.0.0.0, and `advertise` to an address that the other nodes can reach."
+    "Set `host` (GOSSIP_HOST) to 0.0.0.0. If you set `advertise` (GOSSIP_ADVERTISE), use an address that the other "
+      + "nodes can reach. The discovery `local` works only on loopback, so use the same discovery and keys as those nodes."
   )]
 }
 

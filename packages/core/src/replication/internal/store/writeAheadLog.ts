@@ -220,7 +220,11 @@ export const open = Effect.fnUntraced(function*<E>(
     yield* storage.removeBefore(last)
   }).pipe(
     Effect.catchCause((cause) =>
-      Effect.logWarning(`could not write a snapshot of ${name}; the node will try again`, cause)
+      Effect.logWarning(
+        `could not write a snapshot of ${name}; the node will try again. Its write-ahead log grows until then, so ` +
+          "check the disk",
+        cause
+      )
     ),
     Effect.ensuring(Effect.sync(() => {
       isCompacting = false

@@ -32,14 +32,19 @@ type OnGap<B, E, R> = (gap: Element.Gap) => Effect.Effect<ReadonlyArray<B>, E, R
 
 /** The warning for each cause of a gap. */
 const gapWarnings: Record<GapCause, (topic: string) => string> = {
-  Missing: (topic) => `messages of topic ${topic} have not reached this node. Its streams report a gap`,
+  Missing: (topic) =>
+    `messages of topic ${topic} have not reached this node. Its streams report a gap. This is normal after an outage. ` +
+    "Otherwise check the network, or publish less. With Effect, you can also raise the option `broadcast.maxBytes` at " +
+    "all nodes, so that they keep more messages",
   Outage: (topic) =>
     `this node has been out of reach of other members for longer than the retention, and may have missed messages of ` +
-    `topic ${topic}. Its streams report a gap`,
+    `topic ${topic}. Its streams report a gap. Look for a partition of the network, or for a pause of this process`,
   Dropped: (topic) =>
-    `this node or a publisher has dropped messages of topic ${topic} after a defect. The streams of this node report a gap`,
+    `this node or a publisher has dropped messages of topic ${topic} after a defect. The streams of this node report a gap. ` +
+    "Find the stack trace in the log of this node or of the publisher, and report it",
   Defect: (topic) =>
-    `this node has had a defect, and may have lost messages of topic ${topic}. Its streams report a gap`
+    `this node has had a defect, and may have lost messages of topic ${topic}. Its streams report a gap. ` +
+    "Find the stack trace in the log of this node, and report it"
 }
 
 const lateStart = (topic: string): Error =>
@@ -197,13 +202,16 @@ export class Channels<A> {
     const { node, topic } = this.#options
     for (const _ of problems) node.drop("InvalidPayload")
     const text = `skipped a message of ${origin}, because it does not fit the schema of topic ${topic}`
-    node.warn(`InvalidPayload ${topic}`, `${text}: ${shorten(String(problems[0]))}`, unreadableData(topic, text))
+    const diagnosis = unreadableData(topic, text)
+    node.warn(`InvalidPayload ${topic}`, `${text}: ${shorten(String(problems[0]))}. ${diagnosis.remedy}`, diagnosis)
   }
 
   #reportOverflow(delivery: Delivery<unknown>): void {
     const { node, topic } = this.#options
     for (let count = countOf(delivery); count > 0; count--) node.drop("TopicBufferFull")
-    const text = `a subscriber of topic ${topic} is too slow, and misses messages. Speed it up, or raise \`capacity\``
+    const text = `a subscriber of topic ${topic} is too slow, and misses messages. Speed it up. ` +
+      "If you have defined the topic with `Topic.Service`, you can also raise its `capacity`, or for large messages " +
+      "the option `broadcast.maxBytes` of the node"
     node.warn(`TopicBufferFull ${topic}`, text, { kind: "SlowSubscriber", about: topic })
   }
 }

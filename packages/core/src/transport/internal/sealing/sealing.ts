@@ -27,7 +27,9 @@ export interface Sealing {
 
 /** The reasons for refusing a datagram or a connection, each with its log message. */
 const explanations = {
-  PlainPeer: "the message is not sealed. Give the peer the cluster key, and the mode \"send\" or \"require\"",
+  PlainPeer:
+    "the message is not sealed. Give the peer the cluster key, and set its option `sealing` (GOSSIP_SEALING) " +
+    "to \"send\" or \"require\"",
   UnknownKey: "this node does not have the key of the peer. Give all nodes the same keys",
   RemovedKey: "this node has removed the last key that it shared with the peer. Give all nodes the same keys",
   BadSeal: "the message is not authentic. Look for an attacker, or for a device that changes traffic",

@@ -117,7 +117,8 @@ describe("joining", () => {
     for (const request of node.takeRequests()) node.answer(request, syncResponse(0))
     node.advance(60_000)
     assert.deepStrictEqual(node.logs, [
-      "Warn: this node runs alone: no other node answers. It keeps trying (seeds: 10.0.0.1:7946)"
+      "Warn: this node runs alone: no other node answers. It keeps trying (seeds: 10.0.0.1:7946). "
+      + "If other nodes run, check their addresses and the firewall"
     ])
     node.receive(peer(9).alive)
     const updates = [1, 2, 3].map((index) => peer(index).alive)
