@@ -84,7 +84,6 @@ export const sections: ReadonlyArray<Section> = [
       "docs/reference/promises.md": "The package with promises",
       "docs/reference/security.md": "Security",
       "docs/reference/problems.md": "Problems",
-      "docs/reference/log-lines.md": "Log lines",
       "docs/reference/metrics.md": "Metrics"
     }
   },

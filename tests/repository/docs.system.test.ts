@@ -72,7 +72,7 @@ describe("examples in documentation", () => {
   })
 })
 
-describe("the reference of metrics and log lines", () => {
+describe("the reference of metrics", () => {
   const read = (file: string) => fs.readFileSync(path.join(root, file), "utf8")
   const source = fs.globSync("packages/{cluster,core,node,services,transport-udp}/src/**/*.ts", { cwd: root })
     .map(read).join("\n")
@@ -86,16 +86,5 @@ describe("the reference of metrics and log lines", () => {
       named(rows.join("\n"), /`(gossip_\w+)`/g).toSorted(),
       named(source, /Metric\.\w+\(\s*"(gossip_\w+)"/g).toSorted()
     )
-  })
-
-  it("quotes log lines as they are in the source", () => {
-    const lines = read("docs/reference/log-lines.md")
-    const quoted = Array.from(lines.matchAll(/^\| `([^`]+)`/gm), ([, line]) => line!)
-    assert.isAbove(quoted.length, 30)
-    // in the source, a long message is split into several strings, and names appear as `${…}`
-    const messages = source.replaceAll(/["`] \+\s+["`]/g, "").replaceAll(/\$\{[^}]*\}/g, "…")
-    const parts = quoted.flatMap((line) => line.split("…")).map((part) => part.replaceAll(/^[\s:]+|[\s:]+$/g, ""))
-    const unknown = parts.filter((part) => !messages.includes(part))
-    assert.deepStrictEqual(unknown, [])
   })
 })
