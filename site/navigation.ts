@@ -35,7 +35,6 @@ export const sections: ReadonlyArray<Section> = [
       "docs/presence.md": "Show who is online",
       "docs/rate-limits.md": "Limit requests",
       "docs/caches.md": "Keep caches fresh",
-      "docs/services.md": "Share breakers and settings",
       "docs/leases.md": "Run a job once",
       "docs/rpc.md": "Call another process"
     }
@@ -75,7 +74,7 @@ export const sections: ReadonlyArray<Section> = [
       "docs/reference/topics.md": "Topics",
       "docs/reference/replication.md": "Maps and CRDTs",
       "docs/reference/presence.md": "Presence",
-      "docs/reference/services.md": "Rate limits, caches and other services",
+      "docs/reference/services.md": "Rate limits, caches and live queries",
       "docs/reference/leases.md": "Leases",
       "docs/reference/rpc.md": "Calls",
       "docs/reference/actors.md": "Durable actors",
@@ -92,13 +91,11 @@ export const sections: ReadonlyArray<Section> = [
     link: "/guides#theory-and-internals",
     pages: {
       "docs/concepts.md": "From the textbook to the code",
-      "docs/epidemics.md": "Epidemics",
+      "docs/epidemics.md": "Choose how gossip spreads",
       "site/pages/playground.md": "Playground",
       "docs/growth.md": "Large clusters",
       "docs/write-a-protocol.md": "Write a protocol",
       "docs/architecture.md": "Architecture",
-      "docs/protocol.md": "Wire protocol",
-      "docs/messages.md": "Messages",
       "docs/effect-internals.md": "Details of Effect"
     }
   },
@@ -114,7 +111,7 @@ export const sections: ReadonlyArray<Section> = [
       "docs/decisions/0006-leases-from-a-store.md": "Leases from a store",
       "docs/decisions/0007-a-log-store-for-maps.md": "A log store for maps",
       "docs/decisions/0008-every-node-runs-broadcast-and-replication.md": "Every node runs broadcast and replication",
-      "docs/decisions/0009-leases-live-in-core.md": "Leases live in core"
+      "docs/decisions/0009-leases-are-a-package.md": "Leases are a package"
     }
   }
 ]

@@ -1,4 +1,4 @@
-import type { KernelContext } from "../../node/kernel.ts"
+import type { ProtocolContext } from "../../node/Protocol.ts"
 import type { Message } from "./messages.ts"
 
 /**
@@ -9,13 +9,13 @@ import type { Message } from "./messages.ts"
  * the wall clock.
  */
 export class RumorClock {
-  readonly #context: KernelContext<Message>
+  readonly #context: ProtocolContext<Message>
   /** The time by which this clock is ahead of the monotonic clock, in milliseconds. */
   suspendOffset: number
   /** Unix time at which the monotonic clock showed 0. */
   #wallClockAt0: number
 
-  constructor(context: KernelContext<Message>, suspendOffset: number) {
+  constructor(context: ProtocolContext<Message>, suspendOffset: number) {
     this.#context = context
     this.suspendOffset = suspendOffset
     this.#wallClockAt0 = context.wallClock - context.now
@@ -31,3 +31,12 @@ export class RumorClock {
     this.#wallClockAt0 = wallClockAt0
   }
 }
+
+/** Two nodes can disagree about the age of a rumor by up to this many milliseconds. */
+export const maxAgeDifference = 500
+
+/**
+ * A node that answers a digest sends no rumor whose age is within this many milliseconds of `settling` or of the
+ * retention. `#isWanted` in `antiEntropy.ts` gives the reason.
+ */
+export const ageMargin = (settling: number): number => Math.min(settling, maxAgeDifference)
