@@ -31,8 +31,9 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {}) {
   override get message() {
     return "this program uses leases, which need a store that all nodes share. "
-      + "Set GOSSIP_LEASE_STORE to sql or kubernetes for NodeGossip.layer, "
-      + "set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, or provide a LeaseStore. "
+      + "With NodeGossip.layer, set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, "
+      + "or set GOSSIP_LEASE_STORE to kubernetes, or to sql if you provide a SqlClient to the node. "
+      + "You can also provide a LeaseStore. "
       + "In a test, give all nodes the same LeaseStore.layerMemory"
   }
 }

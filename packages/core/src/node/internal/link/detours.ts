@@ -172,7 +172,7 @@ export class Detours {
     this.#context.warn(
       "detour",
       `${advertiser}, which this node cannot reach${reason}. The node answers at ${source}, so this node sends to ` +
-        `${source} instead. Check the address that the node advertises`,
+        `${source} instead. Check the option \`advertise\` (GOSSIP_ADVERTISE) of that node`,
       { ...this.#wrongAddress(to, () => this.#senders.route(to) !== to), severity: "Warning" }
     )
   }
@@ -189,7 +189,7 @@ export class Detours {
       this.#context.warn(
         "refused",
         `${advertiser}, which this node cannot reach (${refusal}): messages reach it only through other members. ` +
-          "Check the address that the node advertises",
+          "Check the option `advertise` (GOSSIP_ADVERTISE) of that node",
         this.#wrongAddress(to, () => this.#senders.isMissing(to))
       )
     })
@@ -200,7 +200,7 @@ export class Detours {
       kind: "WrongAddress",
       severity: "Error",
       nodes: [this.#options.nameOf(to) ?? to],
-      remedy: "Check the address that the node advertises",
+      remedy: "Check the option `advertise` (GOSSIP_ADVERTISE) of that node",
       isActive: () => this.#isMember(to) && isActive()
     }
   }
