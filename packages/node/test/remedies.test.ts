@@ -80,7 +80,7 @@ const rows = Array.from(
 
 /** Returns the source files that report a problem of this kind. */
 const reportersOf = (kind: string) => {
-  const report = new RegExp(`(kind: |error\\(\\s*)"${kind}"|  ${kind}: \\{`)
+  const report = new RegExp(`(kind: |(error|badPath)\\(\\s*)"${kind}"|  ${kind}: \\{`)
   return sources.filter(({ code }) => code.includes(kind) && report.test(code))
 }
 
