@@ -15,7 +15,7 @@ import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import * as GossipMetrics from "../../src/internal/metrics.ts"
-import { type Membership, MembershipProtocol } from "../../src/membership/Membership.ts"
+import { Membership, MembershipProtocol } from "../../src/membership/Membership.ts"
 import * as Swim from "../../src/membership/Swim.ts"
 import type { LocalNode } from "../../src/node/LocalNode.ts"
 import * as MemberRpc from "../../src/rpc/MemberRpc.ts"
@@ -217,6 +217,79 @@ describe("calls to members", () => {
         yield* sim.advance("1 second")
         assert.strictEqual(reasonOf(yield* Fiber.join(call)), "SocketCloseError")
         assert.strictEqual(log.interrupted, 1)
+      })
+    )
+  })
+
+  it("the handler is interrupted within 4 s after the caller has left, although its process goes on", () => {
+    cluster((sim, log) =>
+      Effect.gen(function*() {
+        yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }))
+        yield* sim.advance("1 second")
+        yield* sim.on("n0", Membership.use((membership) => membership.leave))
+        yield* sim.advance("4 seconds")
+        assert.strictEqual(log.interrupted, 1)
+      })
+    )
+  })
+
+  it("the handler of a call with discard goes on after the death of its caller", () => {
+    cluster((sim, log) =>
+      Effect.gen(function*() {
+        yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }, { discard: true }))
+        yield* sim.advance("1 second")
+        yield* sim.crash("n0")
+        yield* sim.advance("30 seconds")
+        assert.deepStrictEqual([log.started, log.interrupted], [[1], 0])
+      })
+    )
+  })
+
+  /** Crashes a node, and waits until another node has declared it dead. */
+  const crashSeenBy = Effect.fnUntraced(function*(sim: Sim, crashed: string, observer: string) {
+    yield* sim.crash(crashed)
+    const isDead = Effect.map(sim.members(observer), (members) => members.some(({ status }) => status === "Dead"))
+    yield* sim.until(isDead, { atMost: "20 seconds" })
+    yield* sim.advance("1 millis")
+  })
+
+  it("a call fails as soon as a crashed member is declared dead", () => {
+    cluster((sim) =>
+      Effect.gen(function*() {
+        const call = yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }))
+        yield* sim.advance("1 second")
+        yield* crashSeenBy(sim, "n1", "n0")
+        assert.isDefined(call.pollUnsafe())
+        assert.strictEqual(reasonOf(yield* Fiber.join(call)), "SocketCloseError")
+      })
+    )
+  })
+
+  it("the handler is interrupted as soon as a crashed caller is declared dead", () => {
+    cluster((sim, log) =>
+      Effect.gen(function*() {
+        yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }))
+        yield* sim.advance("1 second")
+        yield* crashSeenBy(sim, "n0", "n1")
+        assert.strictEqual(log.interrupted, 1)
+      })
+    )
+  })
+
+  it.each([
+    ["the link is missing", Fault.missingLink("n0", "n1")],
+    ["only the requests are lost", Fault.oneWayPartition(["n0"], ["n1"])],
+    ["only the answers are lost", Fault.oneWayPartition(["n1"], ["n0"])]
+  ])("a running call fails within 15 s if the member stays alive, and %s", (_, fault) => {
+    cluster((sim) =>
+      Effect.gen(function*() {
+        const call = yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }))
+        yield* sim.advance("1 second")
+        yield* sim.inject(fault)
+        yield* sim.advance("15 seconds")
+        assert.isDefined(call.pollUnsafe())
+        assert.strictEqual(reasonOf(yield* Fiber.join(call)), "SocketCloseError")
+        assert.isFalse((yield* sim.events("n0")).some(({ _tag }) => _tag === "Died"))
       })
     )
   })

@@ -110,6 +110,25 @@ describe("the log of a server", () => {
   })
 })
 
+describe("a defect", () => {
+  it.each<[string, Call]>([
+    ["an exception", (n1) => n1.Throw()],
+    ["a stream", (n1) => Stream.runDrain(n1.Lines())],
+    ["a handler that returns nothing", (n1) => n1.NoResult()],
+    ["a result that violates its schema", (n1) => n1.Half()],
+    ["a result that is too large", (n1) => n1.Huge()]
+  ])("fails its own call with RpcClientDefect, and no other call on the connection: %s", (_, call) => {
+    const { error } = run(Effect.fnUntraced(function*(n1, client) {
+      const other = yield* Effect.forkScoped(n1.Hang(), { startImmediately: true })
+      const exit = yield* Effect.exit(call(n1, client))
+      yield* Effect.sleep("1 second")
+      assert.isUndefined(other.pollUnsafe())
+      return yield* exit
+    }))
+    assert.strictEqual(error?.reason._tag, "RpcClientDefect")
+  })
+})
+
 describe("the message of a failed call", () => {
   it.each<[string, Call, RegExp]>([
     ["an unknown member", (_, client) => client.to("n9").Die(), /^SocketOpenError.*n9.*not a live member.*call Die/],

@@ -54,7 +54,10 @@ export interface Versions {
  * @since 0.1.0
  */
 export interface Limits {
-  /** Number of events in the history of one entity. At least 1. Default: 1,000. */
+  /**
+   * Number of events in the history of one entity. Older events are removed, and a follower that needs one of them gets
+   * a `Gap`. At least 1. Default: 1,000.
+   */
   readonly maxEvents?: number | undefined
   /**
    * Maximum size of the state with its timers, and of one event, in bytes of JSON. Each commit writes the whole state.
@@ -220,8 +223,9 @@ export interface State<S, T = never, E = never> {
  * - The keys last for `keyRetention`, and at least a week, after each attempt.
  *
  * A timer that fails runs again after 1 s. The pause doubles up to 10 minutes. After three failures, the node reports
- * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once. A
- * move of the entity waits 2 s for running timers. Slower ones are interrupted, and run again at the next runner.
+ * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once. A process
+ * runs the timers of up to 2,048 entities of a type at once, and further timers wait. A move of the entity waits 2 s for
+ * running timers. Slower ones are interrupted, and run again at the next runner.
  *
  * **A timer can kill or block its process.** So from the second crash on, an unfinished attempt counts as failed, and
  * the pause grows fourfold. An orderly move does not count. A crash also interrupts harmless timers. To protect them, a

@@ -6,7 +6,10 @@ import * as Schema from "effect/Schema"
 const entity = Schema.String
 
 /**
- * Stored data does not match its schema, or its migration has failed. The data stays as it is.
+ * Stored data does not match its schema, or its migration has failed. The data stays as it is. Add a migration: see
+ * `Versions`.
+ *
+ * The call has changed nothing. But if `part` is `reply`, an earlier attempt of the same call may have taken effect.
  *
  * @category errors
  * @since 0.1.0
@@ -23,7 +26,8 @@ export class Unreadable extends Schema.TaggedError<Unreadable>()("Unreadable", {
 }
 
 /**
- * Newer code has stored the data in a version that this process does not know. The data stays as it is.
+ * Newer code has stored the data in a version that this process does not know. The data stays as it is, and the call
+ * has changed nothing. Deploy the newer code.
  *
  * @category errors
  * @since 0.1.0
@@ -42,7 +46,8 @@ export class NewerVersion extends Schema.TaggedError<NewerVersion>()("NewerVersi
 }
 
 /**
- * The state with its timers, an event or an id is above its limit. The call has changed nothing.
+ * The state with its timers, an event or an id is above its limit. The call has changed nothing. Split the entity, or
+ * raise `maxSize`.
  *
  * @category errors
  * @since 0.1.0
@@ -61,6 +66,9 @@ export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
 /**
  * An earlier call had the same idempotency key, but another RPC or payload. This call has changed nothing.
  * If a deploy has changed the schema of the payload between both calls, its optional fields are not compared.
+ *
+ * Use a new key for each request. But if a deploy has changed the required fields of the payload, a retry fails in this
+ * way too. Do not give that retry a new key, because its first attempt has taken effect.
  *
  * @category errors
  * @since 0.1.0
@@ -81,7 +89,7 @@ const expiries = {
 
 /**
  * The cluster has repeated a call, and has given up. The result is unknown: an earlier attempt may have changed the
- * state.
+ * state. Retry with the same idempotency key.
  *
  * @category errors
  * @since 0.1.0
@@ -104,6 +112,7 @@ export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired"
 /**
  * The store has not answered within `timeout`, or the entity has no runner after that time. The result is unknown: the
  * change may still be stored. A call also fails in this way if the database rejects its data, which the runner logs.
+ * Retry with the same idempotency key.
  *
  * @category errors
  * @since 0.1.0
@@ -116,7 +125,7 @@ export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("St
 
 /**
  * The store is unavailable or slow, and the changes that wait for it have reached `maxUncommitted`. The call has
- * changed nothing.
+ * changed nothing. Retry later.
  *
  * @category errors
  * @since 0.1.0
@@ -128,7 +137,8 @@ export class Overloaded extends Schema.TaggedError<Overloaded>()("Overloaded", {
 }
 
 /**
- * Other handlers have occupied the entity for longer than `timeout`. The call has changed nothing.
+ * Other handlers have occupied the entity for longer than `timeout`. The call has changed nothing. Move slow work into
+ * timers.
  *
  * @category errors
  * @since 0.1.0

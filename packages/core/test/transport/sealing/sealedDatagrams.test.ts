@@ -54,7 +54,8 @@ const makePair = Effect.fnUntraced(function*(options: { client?: string; server?
       client.send(addressOf(1), new Uint8Array(size).fill(number).with(0, 0xe6))
       return wire.datagrams[index]!
     },
-    inject: (datagram: Uint8Array, from = 0) => receivers.get(addressOf(1))!(addressOf(from), datagram)
+    inject: (datagram: Uint8Array, from = 0) => receivers.get(addressOf(1))!(addressOf(from), datagram),
+    injectAtClient: (datagram: Uint8Array) => receivers.get(addressOf(0))!(addressOf(1), datagram)
   }
 })
 
@@ -99,6 +100,26 @@ describe("a receiver of sealed datagrams", () => {
     assert.deepStrictEqual([server.numbers(), server.refusals], [[1], ["StaleClock", "Replay"]])
   })
 
+  for (const [delay, numbers] of [[9, [1, 2]], [11, [1]]] as const) {
+    test(`allows at most 10 s more if the attacker also holds back the answer to a challenge: ${delay} s`, function*() {
+      const { inject, injectAtClient, send, server, wire } = yield* makePair()
+      send(1)
+      wire.isCut = true
+      const bait = send(0)
+      yield* Effect.sleep("2 seconds")
+      const held = send(2)
+      yield* Effect.sleep("29 seconds")
+      // The bait is 31 s old, so the server sends a challenge.
+      inject(bait)
+      injectAtClient(wire.datagrams.at(-1)!)
+      const proof = wire.datagrams.at(-1)!
+      yield* Effect.sleep(delay * 1000)
+      inject(proof)
+      inject(held)
+      assert.deepStrictEqual(server.numbers(), [...numbers])
+    })
+  }
+
   for (const isKnown of [false, true]) {
     test(`logs no warning if it reads datagrams of a ${isKnown ? "known" : "new"} peer 45 s late`, function*() {
       const { inject, send, server, wire } = yield* makePair()
@@ -111,6 +132,7 @@ describe("a receiver of sealed datagrams", () => {
       yield* Effect.sleep("1 second")
       inject(unread[0]!)
       assert.notInclude(server.numbers(), 2)
+      assert.isAtLeast(server.refusals.length, unread.length)
       assert.deepStrictEqual(server.warnings, [])
     })
   }

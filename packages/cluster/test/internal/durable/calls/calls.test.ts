@@ -31,6 +31,26 @@ describe("a call", () => {
   )
 
   it.effect(
+    "stores its state, its timer and its event in one write, and none of them if it fails",
+    Effect.fnUntraced(function*() {
+      const order: Scripts[string] = Effect.fnUntraced(function*(state, text) {
+        yield* add(state, text)
+        yield* state.setTimer(`timer of ${text}`, { after: "1 hour" })
+        yield* settle
+        if (text === "refused") return yield* Effect.fail(text)
+      })
+      const { run, store } = yield* startBox(boxes({ order }))
+      yield* Effect.andThen(run("order", "refused"), run("order", "accepted"))
+      assert.lengthOf(store.written, 1)
+      const { events, value } = store.written[0]!
+      assert.lengthOf(events, 1)
+      assert.include(value, `["accepted"]`)
+      assert.include(value, "timer of accepted")
+      assert.notInclude(value, "refused")
+    })
+  )
+
+  it.effect(
     "deletes only the events that it has pushed out of the history",
     Effect.fnUntraced(function*() {
       const { run, store } = yield* startBox(boxes({}, { maxEvents: 1 }))
