@@ -42,8 +42,10 @@ describe("documents", () => {
     exclude: (file) => /\b(node_modules|dist|build)\b/.test(file)
   })
 
-  const documents = fs.globSync(["{,examples/}*.md", "docs/**/*.md", "{examples,packages}/*/README.md"], { cwd: root })
-    .toSorted()
+  const documents = fs.globSync(
+    ["{,examples/}*.md", "docs/**/*.md", "{examples,packages}/*/README.md", "packages/core/spec/*.md"],
+    { cwd: root }
+  ).toSorted()
 
   for (const file of [...documents, ...folderPages]) {
     const text = withoutCode(fs.readFileSync(path.join(root, file), "utf8"))
@@ -95,6 +97,33 @@ describe("the pages of folders", () => {
       const invariants = sections.flatMap((section) => section.split("\n- ").slice(1))
       assert.isNotEmpty(invariants)
       assert.deepStrictEqual(invariants.filter((invariant) => !invariant.includes("- Test: [")), [])
+    })
+  }
+})
+
+describe("the guarantees of the reference pages", () => {
+  /** These pages describe tools and settings, or refer to the guarantees of the other pages. */
+  const withoutGuarantees = ["configuration.md", "metrics.md", "problems.md", "promises.md", "testing.md"]
+  const folder = path.join(root, "docs/reference")
+
+  for (const page of fs.readdirSync(folder).toSorted()) {
+    const text = fs.readFileSync(path.join(folder, page), "utf8")
+    // the section ends at the next heading of any level, so that exceptions can follow under their own headings
+    const section = /^## Guarantees\n([^]*?)^#/m.exec(`${text}#`)?.[1] ?? ""
+    if (section === "" && withoutGuarantees.includes(page)) continue
+
+    it(`${page} names a test for each guarantee`, () => {
+      const guarantees = section.split("\n- ").slice(1)
+      assert.isNotEmpty(guarantees)
+      assert.deepStrictEqual(guarantees.filter((guarantee) => !guarantee.includes("- Test: [")), [])
+    })
+
+    it(`${page} names only tests that exist, by their titles`, () => {
+      const exists = (title: string, file: string) =>
+        file.endsWith(".test.ts") && fs.readFileSync(path.join(folder, file), "utf8").includes(title)
+      const tests = Array.from(text.matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g))
+      const missing = tests.filter(([, title = "", file = ""]) => !exists(title, file))
+      assert.deepStrictEqual(missing.map(([line]) => line), [])
     })
   }
 })
