@@ -9,7 +9,8 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 
 /**
- * The node has lost the lease, because the store has not extended it in time. The effect was interrupted.
+ * The node has lost the lease, because the store has not extended it in time. The effect was interrupted. To wait
+ * for the lease, call `withLease` again.
  *
  * @category errors
  * @since 0.1.0
@@ -23,7 +24,7 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 }
 
 /**
- * The program uses leases, but its node has no lease store.
+ * The program uses leases, but its node has no lease store. Set `GOSSIP_DATABASE_URL` or `GOSSIP_LEASE_STORE`.
  *
  * @category errors
  * @since 0.1.0
@@ -38,7 +39,7 @@ export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseSto
 }
 
 /**
- * A node has two lease layers with different options.
+ * A node has two lease layers with different options. Provide one layer to the whole application.
  *
  * @category errors
  * @since 0.1.0
@@ -54,7 +55,8 @@ export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()
 }
 
 /**
- * The lease store has failed, or has not answered in time. A failed write may still take effect.
+ * The lease store has failed, or has not answered in time. A failed write may still take effect. The message names the
+ * operation and the cause.
  *
  * @category errors
  * @since 0.1.0

@@ -4,7 +4,7 @@ import { GossipPersistedCache, GossipPersistence, GossipReactivity } from "@effe
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Context, Effect, Layer, Schema, Stream } from "effect"
+import { Context, Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { Persistable, Persistence } from "effect/persistence"
 import { Reactivity } from "effect/reactivity"
 
@@ -74,10 +74,11 @@ for (const [title, store] of Object.entries({ memory, shared, gossip: GossipPers
     { nodes: 3, layer },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
-      for (const name of ["n0", "n1"]) yield* sim.on(name, Effect.forkScoped(get()))
+      const waiting = yield* Effect.forEach(["n0", "n1"], (name) => sim.on(name, Effect.forkScoped(get())))
       yield* sim.advance(5)
       yield* sim.on("n0", change())
       yield* sim.advance("1 second")
+      assert.deepStrictEqual(yield* Fiber.joinAll(waiting), [1, 1])
       for (const name of sim.running()) assert.strictEqual(yield* sim.on(name, get()), 2)
     })
   )

@@ -1,8 +1,9 @@
 /** The old owner of a shard must have stopped its entities before another runner can start them. */
+import { Lease } from "@effect-gossip/lease"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Context, Effect, Layer } from "effect"
+import { Clock, Context, DateTime, Effect, Layer } from "effect"
 import { Entity, ShardId, Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
@@ -94,16 +95,25 @@ describe("a shard that moves without a fault", () => {
 })
 
 describe("a runner that cannot renew its locks", () => {
-  for (const delay of [0, 200, 400, 600]) {
+  for (const delay of [0, 250, 500]) {
     it.simulation(
-      `leaves its entities 0.3 s to stop before its leases end, after an outage at ${delay} ms`,
+      `stops its entities before its leases end, which leaves them 0.3 s: after an outage at ${delay} ms`,
       { ...pair, layer: withLeases({ finalizer: 300 }) },
       Effect.fnUntraced(function*(sim) {
         const { copies, other, owner } = yield* startEntity(sim)
         yield* sim.advance(delay)
         yield* sim.inject([Fault.partition([owner]), Fault.storeOutage({ group: [owner] })])
-        yield* sim.on(other, ping)
-        assert.deepStrictEqual(copies, { live: 1, most: 1 })
+        yield* sim.on(other, Effect.forkScoped(ping))
+        let expiresAt = 0
+        const hasStopped = Effect.map(sim.peek(owner, Lease.Lease.use(({ held }) => held)), (leases) => {
+          const lease = leases.find(({ name }) => name === "default:1")
+          if (lease !== undefined) expiresAt = DateTime.toEpochMillis(lease.expiresAt)
+          return copies.live === 0
+        })
+        yield* sim.until(hasStopped, { atMost: "4 seconds" })
+        assert.isAtMost(yield* sim.on(owner, Clock.currentTimeMillis), expiresAt + 300)
+        yield* sim.until(Effect.sync(() => copies.live === 1), { atMost: "5 seconds" })
+        assert.strictEqual(copies.most, 1)
       })
     )
   }
@@ -117,7 +127,7 @@ describe("a runner that cannot renew its locks", () => {
         const database = yield* sim.peek(owner, Database)
         database.isStalled = true
         yield* sim.until(Effect.sync(() => copies.live === 0), { atMost: expiration })
-        const now = yield* sim.peek(owner, Effect.clockWith((clock) => clock.currentTimeMillis))
+        const now = yield* sim.on(owner, Clock.currentTimeMillis)
         const expiresAt = database.runners.get(owner)!.seenAt + expiration
         assert.isAtLeast(expiresAt - now, 0.4 * expiration - 750)
       })
