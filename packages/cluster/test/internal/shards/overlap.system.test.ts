@@ -111,7 +111,7 @@ describe("a runner that cannot renew its locks", () => {
           return copies.live === 0
         })
         yield* sim.until(hasStopped, { atMost: "4 seconds" })
-        assert.isAtMost(yield* sim.on(owner, Clock.currentTimeMillis), expiresAt + 300)
+        assert.isBelow(yield* sim.on(owner, Clock.currentTimeMillis), expiresAt + 300)
         yield* sim.until(Effect.sync(() => copies.live === 1), { atMost: "5 seconds" })
         assert.strictEqual(copies.most, 1)
       })
