@@ -9,7 +9,8 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 
 /**
- * The node has lost the lease, because the store has not extended it in time. The effect was interrupted.
+ * The node has lost the lease, because the store has not extended it in time. The effect was interrupted. To wait
+ * for the lease, call `withLease` again.
  *
  * @category errors
  * @since 0.1.0
@@ -23,7 +24,7 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 }
 
 /**
- * The program uses leases, but its node has no lease store.
+ * The program uses leases, but its node has no lease store. Set `GOSSIP_DATABASE_URL` or `GOSSIP_LEASE_STORE`.
  *
  * @category errors
  * @since 0.1.0
@@ -31,14 +32,15 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {}) {
   override get message() {
     return "this program uses leases, which need a store that all nodes share. "
-      + "Set GOSSIP_LEASE_STORE to sql or kubernetes for NodeGossip.layer, "
-      + "set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, or provide a LeaseStore. "
+      + "With NodeGossip.layer, set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, "
+      + "or set GOSSIP_LEASE_STORE to kubernetes, or to sql if you provide a SqlClient to the node. "
+      + "You can also provide a LeaseStore. "
       + "In a test, give all nodes the same LeaseStore.layerMemory"
   }
 }
 
 /**
- * A node has two lease layers with different options.
+ * A node has two lease layers with different options. Provide one layer to the whole application.
  *
  * @category errors
  * @since 0.1.0
@@ -54,7 +56,8 @@ export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()
 }
 
 /**
- * The lease store has failed, or has not answered in time. A failed write may still take effect.
+ * The lease store has failed, or has not answered in time. A failed write may still take effect. The message names the
+ * operation and the cause.
  *
  * @category errors
  * @since 0.1.0

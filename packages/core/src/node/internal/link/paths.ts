@@ -594,7 +594,8 @@ export class Paths {
       `datagrams of more than ${path.limit} bytes do not reach ${
         this.#describe(path.to)
       }: this node sends larger messages ` +
-        "over connections. The MTU of a tunnel or VPN may be smaller. A lower maxDatagramSize avoids the connections",
+        "over connections. If a tunnel or VPN drops large packets, lower the MTU of the network interfaces to that " +
+        "of the tunnel",
       this.#badPath("SmallDatagrams", path, () => path.limit > 0)
     )
   }
@@ -605,7 +606,7 @@ export class Paths {
     this.#context.warn(
       "blocked",
       `no datagram gets to ${this.#describe(path.to)} and back: this node sends to it over connections. ` +
-        `A firewall may block UDP port ${parts(path.to).port}`,
+        `A firewall may block UDP port ${parts(path.to).port}: open it in both directions`,
       {
         ...this.#badPath("BlockedUdp", path, () => path.limit === 0),
         remedy: `A firewall may block UDP port ${parts(path.to).port}: open it in both directions`,
