@@ -14,18 +14,23 @@ import { pureDeclarations } from "./pureDeclarations.ts"
 
 const publicModule = /^(?!internal\/)([a-z]+\/)?[A-Z]\w*\.ts$/
 
+/** These modules also keep their paths: the command of `cli`, and the module that the page of `dashboard` replaces. */
+const otherEntries = ["internal/main.ts", "internal/page.ts"]
+
 /**
- * These modules also keep their paths: the index, the parts that a package shares with our other packages, the command
- * of `cli`, and the module that the page of `dashboard` replaces.
+ * Returns the targets of `exports` in a package's manifest, such as `./src/index.ts`. The manifest decides, because the
+ * benchmarks also bundle older commits, in which these files have other names.
  */
-const otherEntries = ["index.ts", "forOurPackages.ts", "testing.ts", "internal/main.ts", "internal/page.ts"]
+const exportedFiles = (folder: string): ReadonlyArray<unknown> =>
+  Object.values(JSON.parse(Fs.readFileSync(Path.join(folder, "package.json"), "utf8")).exports ?? {})
 
 /** Bundles the sources of the package in `folder` into the folder `to`, with source maps. */
 export const bundlePackage = async (folder: string, to: string): Promise<void> => {
   const source = Fs.realpathSync(Path.join(folder, "src"))
+  const exported = exportedFiles(folder)
   const entries = Fs.globSync("**/*.ts", { cwd: source })
     .map((file) => file.replaceAll(Path.sep, "/"))
-    .filter((file) => publicModule.test(file) || otherEntries.includes(file))
+    .filter((file) => publicModule.test(file) || exported.includes(`./src/${file}`) || otherEntries.includes(file))
     .toSorted()
   await build({
     cwd: Path.dirname(source),
