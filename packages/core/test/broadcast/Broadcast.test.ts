@@ -212,6 +212,35 @@ describe("Broadcast", () => {
     assert.deepStrictEqual({ peers, isInPasses, prefersOwnZone }, expected)
   })
 
+  it.each([
+    { inOwnZone: true, zones: ["a"] },
+    { inOwnZone: false, zones: ["a", "b"] }
+  ])("a lazy push with inOwnZone $inOwnZone reaches the zones $zones", ({ inOwnZone, zones }) => {
+    const lazy = strategy((host) => ({
+      onRumor: (rumor, from) => {
+        if (from === undefined) host.lazyPush(rumor, 3, inOwnZone)
+      }
+    }))
+    const zoneOf = (name: string) => name === "n0" || name === "n1" ? "a" : "b"
+    const gossip = ({ name }: Simulation.SimulatedNode) =>
+      ({ zone: zoneOf(name), broadcast: { antiEntropy: { mode: "off" } } }) as const
+    Simulation.runUnsafe(
+      { nodes: 4, parts: Layer.succeed(Strategy, lazy), gossip, layer: topics },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* agree(sim)
+          const reached = new Set<string>()
+          for (const name of ["n1", "n2", "n3"]) {
+            const subscription = { onRumor: () => reached.add(zoneOf(name)) }
+            yield* sim.on(name, Broadcast.use((broadcast) => broadcast.subscribe("news", subscription)))
+          }
+          yield* sim.on("n0", Broadcast.use((broadcast) => broadcast.publish("news", Uint8Array.of(1))))
+          yield* sim.advance("2 seconds")
+          assert.sameMembers([...reached], zones)
+        })
+    )
+  })
+
   it("keeps each rumor until the retention time has passed", () => {
     const broadcast = { retention: "5 seconds", dedupWindow: "5 seconds" } as const
     Simulation.runUnsafe({ nodes: 2, gossip: { broadcast }, layer: topics }, (sim) =>

@@ -1,9 +1,9 @@
-import type { Connection } from "@effect-gossip/core"
+import { type Connection, Transport } from "@effect-gossip/core"
 import type { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Effect, Layer } from "effect"
 import { LocalNode } from "../../src/node/LocalNode.ts"
-import { run } from "../membership/cluster/deploys.ts"
+import { protocols, run } from "../membership/cluster/deploys.ts"
 
 const echo = (connection: Connection.Connection): Connection.Handlers => ({
   onData: (bytes) => Effect.ignore(connection.write(bytes))
@@ -46,6 +46,31 @@ describe("a connection", () => {
           assert.strictEqual((yield* Effect.flip(acceptor.serve(purpose, echo))).reason._tag, "PurposeTaken")
         }
       })))
+
+  it.each([
+    { isEncrypted: false, kind: "Refused" },
+    { isEncrypted: true, kind: "Lost" }
+  ])(
+    "with isEncrypted $isEncrypted ends as $kind if the peer closes it during the handshake",
+    ({ isEncrypted, kind }) => {
+      let isClosing = false
+      const transport = Layer.effect(
+        Transport.Transport,
+        Transport.Transport.useSync((inner): Transport.Transport["Service"] => ({
+          ...inner,
+          connect: (to) => Effect.map(inner.connect(to), (socket) => ({ ...socket, isEncrypted })),
+          accept: (handler, isReady) => inner.accept((...args) => isClosing ? Effect.void : handler(...args), isReady)
+        }))
+      )
+      run({ nodes: 2, parts: Layer.provideMerge(protocols.Swim, transport) }, (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("1 second")
+          isClosing = true
+          const [end] = yield* talk(sim, "test/echo")
+          assert.match(String(end), new RegExp(`^${kind}: it has closed the connection`))
+        }))
+    }
+  )
 
   it("ends if it is not used for more than a minute", () =>
     run({ nodes: 2 }, (sim) =>

@@ -1,6 +1,6 @@
-import { Address, Gossip, Membership, Presence, Protocol, Topic, Transport } from "@effect-gossip/core"
+import { Address, Gossip, LocalNode, Membership, Presence, Protocol, Topic, Transport } from "@effect-gossip/core"
 import { inspect } from "@effect-gossip/core/internal/testing"
-import { Simulation, Timeline } from "@effect-gossip/testkit"
+import { Fault, Simulation, Timeline } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Metric, Schedule, Schema, Stream } from "effect"
 import { fieldId } from "effect/encoding/SchemaBinary"
@@ -134,6 +134,62 @@ describe("a protocol of the application", () => {
         for (const { name } of sim.nodes) assert.deepStrictEqual((yield* sim.peek(name, document)).problems, [])
       }))
   })
+
+  it.each([false, true])("without datagrams shares the connection of requests only with isBulk (%s)", (isBulk) => {
+    const protocol = Protocol.make({
+      name: "notes",
+      messages: Notes,
+      isBulk,
+      make: (context) => ({ start: () => {}, receive: () => {}, respond: () => note(), context })
+    })
+    run({ nodes: 2, faults: [Fault.blockUdp(["n0"], { at: "1 second" })] }, (sim) =>
+      Effect.gen(function*() {
+        const attached = yield* sim.on("n0", attach(protocol))
+        yield* sim.on("n1", attach(protocol))
+        yield* sim.advance("10 seconds")
+        const large: Array<number> = []
+        yield* sim.network.observe((event) => {
+          if (event._tag === "StreamSent" && event.bytes > 1000) large.push(event.id)
+        })
+        const exchange = attached.run<void>(({ context }, complete) => {
+          const { address } = context.members.at(0)
+          context.request(address, note(1100), () => context.send(address, note(1100)))
+          complete()
+        })
+        yield* sim.on("n0", exchange)
+        yield* sim.advance("1 second")
+        assert.lengthOf(large, 2)
+        const [ofRequest, ofMessage] = large
+        assert.strictEqual(ofMessage === ofRequest, isBulk)
+      }))
+  })
+
+  it("exports its state as metrics, and shows its problems in the status", () =>
+    run({ nodes: 1 }, (sim) =>
+      Effect.gen(function*() {
+        const [waiting, served] = [Metric.gauge("test_waiting"), Metric.counter("test_served")]
+        const state = { waiting: 0, served: 0 }
+        const node = yield* sim.on("n0", LocalNode.LocalNode)
+        node.gauge(waiting, {}, () => -1)
+        node.gauge(waiting, {}, () => state.waiting)
+        node.counter(served, {}, () => state.served)
+        const full = { nodes: [node.id], message: "The queue is full.", remedy: "Add a worker." }
+        yield* node.status.addProblems(
+          { kind: "QueueFull", severity: "Warning" },
+          () => state.waiting > 2 ? [full] : []
+        )
+        assert.deepStrictEqual(summarize(yield* sim.peek("n0", document)), [])
+
+        state.waiting = 3
+        state.served = 7
+        node.drop("UnknownRound")
+        node.reportProblem("A worker has failed. Restart it", { kind: "WorkerFailed" })
+        const gauges = sim.metrics().filter(({ id }) => id === waiting.id)
+        assert.deepStrictEqual(gauges.map(({ state }) => state), [{ value: 3 }])
+        assert.strictEqual(sim.count("n0", served), 7)
+        assert.strictEqual(sim.count("n0", Gossip.Metrics.drops, { reason: "UnknownRound" }), 1)
+        assert.sameMembers(summarize(yield* sim.peek("n0", document)), ["QueueFull n0", "WorkerFailed n0"])
+      })))
 
   it("adds nothing to a datagram for an unknown peer", () => {
     const recipients = new Set<string>()
@@ -317,6 +373,29 @@ describe("a defect in a protocol", () => {
           yield* assertNoSuspicion(sim)
         })
     ))
+
+  it.each([
+    { isEssential: false, outcome: "runs" },
+    { isEssential: true, outcome: "GaveUp" }
+  ])(
+    "with isEssential $isEssential has the outcome $outcome for the node when the retry policy has ended",
+    ({ isEssential, outcome }) =>
+      run(
+        { nodes: 1, allowDefects: true, gossip: { defectRetryPolicy: Schedule.recurs(0) } },
+        (sim) =>
+          Effect.gen(function*() {
+            const node = yield* sim.on("n0", LocalNode.LocalNode)
+            let actual = "runs"
+            const watch = Effect.map(Effect.flip(node.failure), ({ reason }) => {
+              actual = reason._tag
+            })
+            yield* Effect.forkScoped(watch)
+            yield* node.attach({ ...defects["start"]!, isEssential })
+            yield* sim.advance("1 second")
+            assert.strictEqual(actual, outcome)
+          })
+      )
+  )
 
   it("fails the commands of a protocol that cannot start", () =>
     run({ nodes: 1, allowDefects: true }, (sim) =>
