@@ -76,9 +76,10 @@ const Notes = ({ isLucky, settings, spread }: Progress & { readonly isLucky: boo
     )
     : (
       <p className="note">
-        As in Demers et al. 1987, all nodes use only this method, in common rounds of one second. The theory
-        approximates an average run, with packet loss but without cuts and kills. A single run differs by chance: try
-        another seed.{isLucky && <b>{" "}This rumor was lucky. Publish again, and it may miss some nodes.</b>}
+        As in Demers et al. 1987, all nodes use only this method, in common rounds of one second, and keep each message
+        for the whole run. Real nodes have no common rounds, and also ask the publisher for a missing message. The
+        theory approximates an average run, with packet loss but without cuts and kills. A single run differs by chance:
+        try another seed.{isLucky && <b>{" "}This rumor was lucky. Publish again, and it may miss some nodes.</b>}
       </p>
     )
 

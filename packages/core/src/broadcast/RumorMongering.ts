@@ -47,7 +47,7 @@ const isConnectionLimit = (value: number): boolean =>
 
 /**
  * The options of rumor mongering. The defaults are the variant in the paper's Table 1, with a counter of 4. Without
- * anti-entropy, a rumor then misses 0.4% of the nodes.
+ * anti-entropy, a rumor then misses about 0.4% of the nodes, in the paper and among our bare state machines.
  *
  * @category options
  * @since 0.1.0

@@ -197,7 +197,8 @@ export interface Operations {
 
   /**
    * Registers a gauge with these attributes and the attribute `node`, until the node ends. `read` returns the current
-   * value. It runs for each export of the metrics, and must not throw.
+   * value. It runs for each export of the metrics, and must not throw. A later call with the same gauge and attributes
+   * replaces `read`.
    */
   readonly gauge: (
     metric: Metric.Gauge<number>,
@@ -207,7 +208,9 @@ export interface Operations {
 
   /**
    * Registers a counter with these attributes and the attribute `node`, until the node ends. `read` returns the total so
-   * far, which must never decrease. It runs for each export of the metrics, and must not throw.
+   * far, which must never decrease. It runs for each export of the metrics, and must not throw. A later call with the
+   * same counter and attributes replaces `read`. Do not also pass that counter to `count` of a protocol's context,
+   * because the metric would show only one of the two totals.
    */
   readonly counter: (
     metric: Metric.Counter<number>,
