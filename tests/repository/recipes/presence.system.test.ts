@@ -77,10 +77,13 @@ describe("Show a room in the browser", () => {
       const request = Effect.gen(function*() {
         const { body } = yield* server.handleEvents
         assert(body._tag === "Stream")
-        yield* Stream.runForEach(Stream.splitLines(Stream.decodeText(body.stream)), (line) =>
-          Effect.sync(() => {
-            if (line.startsWith("data: ")) shown.push(JSON.parse(line.slice("data: ".length)).join(", "))
-          }))
+        yield* Stream.runForEach(
+          Stream.splitLines(Stream.decodeText(Stream.orDie(body.stream))),
+          (line) =>
+            Effect.sync(() => {
+              if (line.startsWith("data: ")) shown.push(JSON.parse(line.slice("data: ".length)).join(", "))
+            })
+        )
       }).pipe(Effect.scoped, Effect.provideService(HttpServerRequest.ParsedSearchParams, { room, user }))
       const fiber = yield* sim.on(node, Effect.forkScoped(request))
       return { shown, close: sim.on(node, Fiber.interrupt(fiber)) }

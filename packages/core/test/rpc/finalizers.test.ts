@@ -55,8 +55,8 @@ it("a finalizer can still call other members", () => {
 it("two stopping processes can hand their items to each other, and both drop them", () => {
   const cluster = makeCluster("before its server stops")
   assert.sameMembers(itemsAfterStop(["n0", "n1"], cluster), ["c"])
-  assert.include(cluster.items["n0"], "b")
-  assert.include(cluster.items["n1"], "a")
+  assert.include(cluster.items["n0"]!, "b")
+  assert.include(cluster.items["n1"]!, "a")
 })
 
 it("two stopping processes lose no item if their servers stop first", () => {
