@@ -5,7 +5,7 @@
  * A schema can become stricter without a change of its encoding. For example, the key `"asia"` has the same bytes with
  * `Schema.String`, with a check for at most two characters, and with `Schema.Literals(["eu", "us"])`. So the lenient
  * codec skips all checks, and accepts any string or number in the place of a literal. It cannot help if the type of a
- * key has changed.
+ * key has changed, or if a number must now be an integer, because integers have their own encoding.
  */
 import * as Schema from "effect/Schema"
 import * as SchemaAST from "effect/SchemaAST"
@@ -15,35 +15,54 @@ import { type Binary, binary } from "./binary.ts"
 const isLiteralOf = (type: "string" | "number", ast: SchemaAST.AST): boolean => {
   if (ast.encoding !== undefined) return false
   if (ast._tag === "Union") return ast.types.every((member) => isLiteralOf(type, member))
+  if (ast._tag === "Enum") return ast.enums.every(([, value]) => typeof value === type)
   if (ast._tag === "TemplateLiteral") return type === "string"
   return ast._tag === "Literal" && typeof ast.literal === type
 }
 
-/** Replaces literals with their types, also inside structs and tuples. */
-const widen = (ast: SchemaAST.AST): SchemaAST.AST => {
+/** Returns the members of a union, including those of nested unions. */
+const membersOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
+  ast._tag === "Union" && ast.encoding === undefined ? ast.types.flatMap(membersOf) : [ast]
+
+/** Widens the members of a union. All literals of one type become one member, because the encoding allows only one. */
+const widenMembers = (union: SchemaAST.Union): ReadonlyArray<SchemaAST.AST> => {
+  const widened = membersOf(union).map((member) => {
+    if (isLiteralOf("string", member)) return Schema.String.ast
+    return isLiteralOf("number", member) ? Schema.Number.ast : widen(member, true)
+  })
+  return [...new Set(widened)]
+}
+
+/**
+ * Replaces literals with their types, also inside structs, tuples and unions.
+ *
+ * @param isInUnion whether the part is inside a member of a union. A single literal, such as `_tag`, then stays, because
+ *   the encoding identifies the member by it.
+ */
+const widen = (ast: SchemaAST.AST, isInUnion: boolean): SchemaAST.AST => {
   if (ast.encoding !== undefined) return ast
+  if (isInUnion && ast._tag === "Literal") return ast
   // The context says whether a field is optional, and under which id it is encoded.
   const { annotations, context } = ast
   if (isLiteralOf("string", ast)) return new SchemaAST.String(annotations, undefined, undefined, context)
   if (isLiteralOf("number", ast)) return new SchemaAST.Number(annotations, undefined, undefined, context)
+  const widenPart = (part: SchemaAST.AST) => widen(part, isInUnion)
+  if (ast._tag === "Union") {
+    return new SchemaAST.Union(widenMembers(ast), undefined, annotations, undefined, undefined, context)
+  }
   if (ast._tag === "Objects") {
-    const fields = ast.propertySignatures.map(({ name, type }) => new SchemaAST.PropertySignature(name, widen(type)))
+    const fields = ast.propertySignatures.map(({ name, type }) =>
+      new SchemaAST.PropertySignature(name, widenPart(type))
+    )
     return new SchemaAST.Objects(fields, ast.indexSignatures, annotations, undefined, undefined, context)
   }
   if (ast._tag === "Arrays") {
-    const elements = ast.elements.map(widen)
-    return new SchemaAST.Arrays(
-      ast.isMutable,
-      elements,
-      ast.rest.map(widen),
-      annotations,
-      undefined,
-      undefined,
-      context
-    )
+    const elements = ast.elements.map(widenPart)
+    // The elements of an array (`rest`) stay, because an array of literals has other bytes than one of strings or numbers.
+    return new SchemaAST.Arrays(ast.isMutable, elements, ast.rest, annotations, undefined, undefined, context)
   }
   return ast
 }
 
 export const lenientKeys = <K>(schema: Schema.Codec<K, unknown, never, never>): Binary<K> =>
-  binary(Schema.make<Schema.Codec<K, unknown>>(widen(schema.ast)), { disableChecks: true })
+  binary(Schema.make<Schema.Codec<K, unknown>>(widen(schema.ast, false)), { disableChecks: true })

@@ -121,7 +121,7 @@ export interface Unreadable<K> {
   /** The key, or `None` if the key cannot be read. */
   readonly key: Option.Option<K>
   readonly version: Version
-  /** The reason why the schema rejects the key or the value. */
+  /** The reason why the schema rejects the key or the value. If the schema rejects the key, this text also shows the key. */
   readonly problem: string
 }
 
@@ -624,14 +624,15 @@ const makeReader = <K, V>({ collection, formerKeys, id, keys, node, values }: Ma
   const toChange = (entry: Present): Extract<Change<K, V>, { readonly version: Version }> => {
     const key = keys.decode(entry.key)
     const value = report(entry, Result.andThen(key, () => values.decode(entry.value)))
-    return Result.isSuccess(key) && Result.isSuccess(value)
-      ? { _tag: "Set", key: key.success, value: value.success, version: entry.version }
-      : {
-        _tag: "Unreadable",
-        key: Result.getSuccess(key),
-        version: entry.version,
-        problem: Result.isFailure(value) ? value.failure : ""
-      }
+    const { version } = entry
+    if (Result.isFailure(key)) {
+      // Name the key here too, because the log combines the warnings of a map, and so shows only some of the keys.
+      const problem = `the key ${keyText(entry.key)}: ${key.failure}`
+      return { _tag: "Unreadable", key: Option.none(), version, problem }
+    }
+    return Result.isSuccess(value)
+      ? { _tag: "Set", key: key.success, value: value.success, version }
+      : { _tag: "Unreadable", key: Option.some(key.success), version, problem: value.failure }
   }
 
   const readEvents = (events: ReadonlyArray<KeyEvent>): ReadonlyArray<Change<K, V>> =>

@@ -23,6 +23,12 @@ interface Change {
 
 const Short = Schema.String.check(Schema.isMaxLength(5))
 
+const placeIn = (regions: ReadonlyArray<string>) =>
+  Schema.Union([
+    Schema.TaggedStruct("Shop", { region: Schema.NullOr(Schema.Literals(regions)) }),
+    Schema.TaggedStruct("Office", { floor: Schema.Int })
+  ])
+
 const changes: ReadonlyArray<Change> = [
   { title: "fails a new check", before: Schema.String, after: Short, key: "too long", text: `"too long"` },
   {
@@ -40,11 +46,32 @@ const changes: ReadonlyArray<Change> = [
     text: "-1"
   },
   {
+    title: "fails a new check, and has an array of literals",
+    before: Schema.Tuple([Schema.String, Schema.Array(Schema.Literals([80, 443]))]),
+    after: Schema.Tuple([Short, Schema.Array(Schema.Literals([80, 443]))]),
+    key: ["too long", [80, 443]],
+    text: `["too long",[80,443]]`
+  },
+  {
     title: "is a literal that was removed",
     before: Schema.Literals(["eu", "us", "asia"]),
     after: Schema.Literals(["eu", "us"]),
     key: "asia",
     text: `"asia"`
+  },
+  {
+    title: "is a member of an enum that was removed",
+    before: Schema.Enum({ Europe: "eu", Asia: "asia" }),
+    after: Schema.Enum({ Europe: "eu" }),
+    key: "asia",
+    text: `"asia"`
+  },
+  {
+    title: "has a removed literal inside a union",
+    before: placeIn(["eu", "us", "asia"]),
+    after: placeIn(["eu", "us"]),
+    key: { _tag: "Shop", region: "asia" },
+    text: `{"_tag":"Shop","region":"asia"}`
   },
   {
     title: "has parts that must now be literals",
@@ -108,6 +135,16 @@ describe("an entry whose key", () => {
       )
     })
   }
+
+  it("fails a new check is named by `entries`, so that an operator can find all such keys", () => {
+    deploy(
+      { before: Schema.String, after: Short, key: "too long" },
+      Effect.fnUntraced(function*({ newer }) {
+        const [entry] = yield* newer.entries
+        assert.include((entry as ReplicatedMap.Unreadable<unknown>).problem, `the key "too long": `)
+      })
+    )
+  })
 
   it("has another type is shown as bytes, and its delete fails with `InvalidKey`", () => {
     deploy(
