@@ -41,6 +41,11 @@ const { turnOffCheckout } = await loadSample<{ turnOffCheckout: Effect.Effect<vo
   "const turnOffCheckout",
   ["turnOffCheckout"]
 )
+const { writeDefault } = await loadSample<{ writeDefault: Effect.Effect<void, never, Flags> }>(
+  reference,
+  "const writeDefault",
+  ["writeDefault"]
+)
 const tuned = await loadSample<{ Node: { replication: Replication.Options } }>(reference, "retention:", ["Node"])
 
 const onDisk = <A, E, R>(layer: Layer.Layer<A, E, R>) => Layer.provide(layer, ReplicaStore.layerKeyValueStore())
@@ -492,6 +497,27 @@ describe("Handle errors", () => {
       }
       yield* sim.advance("2 minutes")
       yield* assertEverywhere(sim, letters, "klmxyz")
+    })
+  )
+})
+
+describe("The first sync", () => {
+  const withDefault = Layer.effectDiscard(writeDefault)
+
+  it.simulation(
+    "the default value of a process that restarts during a partition does not undo a write of the other side",
+    { ...threeNodes, layer: Layer.provideMerge(withDefault, Flags.layer) },
+    Effect.fn(function*(sim) {
+      yield* settle(sim)
+      yield* assertEverywhere(sim, allFlags, { "dark-mode": false })
+      const partition = yield* sim.partition(["n0"])
+      yield* sim.on("n0", setFlag("dark-mode", true))
+      yield* sim.advance("20 seconds")
+      yield* crashAndStart(sim, "n2")
+      yield* sim.advance("90 seconds")
+      yield* partition.heal
+      yield* settle(sim)
+      yield* assertEverywhere(sim, allFlags, { "dark-mode": true })
     })
   )
 })

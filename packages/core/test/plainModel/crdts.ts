@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import { identity } from "effect/Function"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
 import * as Crdt from "../../src/crdt/Crdt.ts"
 import * as ReplicatedCrdt from "../../src/replication/ReplicatedCrdt.ts"
 import { of, oneOf } from "../support/arbitraries.ts"
@@ -240,6 +241,19 @@ interface Client extends Writes {
   heard: unknown
 }
 
+/** Calls the functions that all types have, and that no operation uses. */
+const queryCommon = (crdt: Crdt.Any, state: State) => {
+  const decoded = copyOf(crdt.schema, state)
+  const laterIncarnation = 2 ** 47
+  return {
+    decoded: crdt.value(decoded),
+    isEqual: crdt.isEqual(state, decoded),
+    merged: crdt.value(crdt.merge(decoded, state)),
+    retired: crdt.value(crdt.merge(state, crdt.retire(state, laterIncarnation))),
+    lastWriteOfStranger: crdt.lastWrite(state, { node: "stranger", incarnation: 1 })
+  }
+}
+
 const subjectOf = <M>(type: Type<M>) => {
   class Shared extends ReplicatedCrdt.Service<Shared>()("test/Shared", { crdt: type.crdt }) {}
   const subject: Subject<Shared, Client, { current: M | undefined }> = {
@@ -267,7 +281,14 @@ const subjectOf = <M>(type: Type<M>) => {
     })),
     read: Effect.fnUntraced(function*({ heard, service }) {
       yield* service.awaitSynced
-      return { value: yield* service.value, queries: type.query(yield* service.state), heard }
+      const state = yield* service.state
+      return {
+        value: yield* service.value,
+        firstChange: yield* Stream.runHead(service.changes),
+        queries: type.query(state),
+        common: queryCommon(type.crdt, state),
+        heard
+      }
     }),
     awaitStable: (client) => awaitLastWrite(client, client.service),
     updateNothing: ({ service }) => service.update(identity),
@@ -275,7 +296,13 @@ const subjectOf = <M>(type: Type<M>) => {
     emptyModel: () => ({ current: undefined }),
     readModel: ({ current }) => {
       const value = type.valueOf(current)
-      return { value, queries: type.queryModel(current), heard: value }
+      return {
+        value,
+        firstChange: Option.some(value),
+        queries: type.queryModel(current),
+        common: { decoded: value, isEqual: true, merged: value, retired: value, lastWriteOfStranger: 0 },
+        heard: value
+      }
     }
   }
   return subject
@@ -289,5 +316,8 @@ export const crdtSubjects: ReadonlyArray<Subject<any, any, any>> = [
   subjectOf(mvRegister(users)),
   subjectOf(orSet()),
   subjectOf(orMap(structKeys, pnCounter)),
-  subjectOf(orMap(textKeys, orMap(structKeys, orSet())))
+  subjectOf(orMap(textKeys, orMap(structKeys, orSet()))),
+  subjectOf(orMap(textKeys, gCounter)),
+  subjectOf(orMap(textKeys, mvRegister(users))),
+  subjectOf(orMap(structKeys, orMap(textKeys, lwwRegister(users))))
 ]

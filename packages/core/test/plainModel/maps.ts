@@ -53,15 +53,21 @@ const isUser = Schema.is(User)
 
 const timeToLive = of([undefined, undefined, 2000, Infinity, undefined])
 
-const set: MapCommand = Arbitrary.map(Arbitrary.all([key, user, timeToLive]), ([key, value, timeToLive]) => ({
-  label: `set(${show(key, value)}, ${timeToLive})`,
-  run: (client, lend) => resultOf(client, Effect.asSome(client.map.set(lend(key), lend(value), { timeToLive }))),
-  apply: (model, _, now) => {
-    if (!isUser(value)) return "InvalidValue"
-    model.set(key, value, now, timeToLive)
-    return "Written"
-  }
-}))
+/** The option `overwriteUnreadable`. It must change no result, because all entries are readable. */
+const overwriteUnreadable = of([undefined, true, undefined])
+
+const set: MapCommand = Arbitrary.map(
+  Arbitrary.all([key, user, Arbitrary.all({ timeToLive, overwriteUnreadable })]),
+  ([key, value, options]) => ({
+    label: `set(${show(key, value)}, ${options.timeToLive}, ${options.overwriteUnreadable})`,
+    run: (client, lend) => resultOf(client, Effect.asSome(client.map.set(lend(key), lend(value), options))),
+    apply: (model, _, now) => {
+      if (!isUser(value)) return "InvalidValue"
+      model.set(key, value, now, options.timeToLive)
+      return "Written"
+    }
+  })
+)
 
 const setAll: MapCommand = Arbitrary.map(
   Arbitrary.all([Arbitrary.array(Arbitrary.all([key, user]), { maxLength: 3 }), timeToLive]),
@@ -76,14 +82,17 @@ const setAll: MapCommand = Arbitrary.map(
   })
 )
 
-const remove: MapCommand = Arbitrary.map(key, (key) => ({
-  label: `delete(${show(key)})`,
-  run: (client, lend) => resultOf(client, Effect.asSome(client.map.delete(lend(key)))),
-  apply: (model) => {
-    model.entries.delete(key.id)
-    return "Written"
-  }
-}))
+const remove: MapCommand = Arbitrary.map(
+  Arbitrary.all([key, Arbitrary.all({ overwriteUnreadable })]),
+  ([key, options]) => ({
+    label: `delete(${show(key, options)})`,
+    run: (client, lend) => resultOf(client, Effect.asSome(client.map.delete(lend(key), options))),
+    apply: (model) => {
+      model.entries.delete(key.id)
+      return "Written"
+    }
+  })
+)
 
 /** The functions that a program passes to `update`. The second argument is a generated value. */
 const updaters = {

@@ -23,7 +23,7 @@ const hour = 3_600_000
 const programsOf = (subject: AnySubject, nodeCounts: ReadonlyArray<number>): Arbitrary.Arbitrary<Program> => {
   const small = of([0, 100, 2000, -2000, 20_000, 0])
   // At most one clock is wrong by an hour. If all clocks differed that much, the nodes could not tell the correct time,
-  // and would refuse each other's writes.
+  // and could refuse each other's writes.
   const large = of([0, hour, -hour, 0])
   const skews = Arbitrary.map(
     Arbitrary.all([of(nodeCounts), Arbitrary.all([small, small, small]), large, of([0, 1, 2])]),
