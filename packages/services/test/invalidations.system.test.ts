@@ -83,6 +83,20 @@ for (const [title, store] of Object.entries({ memory, shared, gossip: GossipPers
     })
   )
 
+  it.simulation(
+    `${title}: an invalidation that arrives just after a lookup removes its result`,
+    { nodes: 3, layer, link: { latency: 20 } },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      // The lookup ends after 50 ms, and the invalidation arrives after 60 ms.
+      yield* sim.on("n1", Effect.forkScoped(get()))
+      yield* sim.advance(40)
+      yield* sim.on("n0", change())
+      yield* sim.advance("1 second")
+      for (const name of sim.running()) assert.strictEqual(yield* sim.on(name, get()), 2)
+    })
+  )
+
   for (const fault of [Fault.partition(["n1"]), Fault.pause("n1")]) {
     it.simulation(
       `${title}: a node catches up after a long ${fault._tag}`,
@@ -141,6 +155,36 @@ for (
     })
   )
 }
+
+for (const [fate, restarts] of [["stays down", false], ["restarts", true]] as const) {
+  it.simulation(
+    `a new node drops shared results if a publisher crashes with an unsent invalidation, and ${fate}`,
+    { nodes: 2, layer: app(GossipPersistence.layer) },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      yield* Effect.andThen(sim.on("n0", get()), sim.advance("1 second"))
+      yield* Effect.all([sim.partition(["n0"]), sim.on("n0", change()), sim.crash("n0"), sim.heal])
+      if (restarts) yield* sim.start("n0")
+      yield* sim.advance("30 seconds")
+      assert.strictEqual(yield* sim.on("n1", get()), 2)
+    })
+  )
+}
+
+it.simulation(
+  "a shared result is dropped if its node crashes before the invalidation arrives",
+  { nodes: 3, layer: app(GossipPersistence.layer), link: { latency: 20 } },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("3 seconds")
+    // The lookup ends after 50 ms, and the invalidation would arrive after 55 ms.
+    yield* sim.on("n1", Effect.forkScoped(get()))
+    yield* Effect.all([sim.advance(35), sim.on("n0", change()), sim.advance(16), sim.crash("n1")])
+    yield* sim.advance("1 second")
+    assert.strictEqual(yield* sim.on("n2", get()), 1)
+    yield* sim.advance("30 seconds")
+    assert.strictEqual(yield* sim.on("n2", get()), 2)
+  })
+)
 
 it.simulation(
   "a node notices a lost message, although no member has failed",

@@ -80,12 +80,17 @@ export class LossDetector {
   #checkedAt = Infinity
   /** Whether a sender was lost, and no sender has returned or appeared since. */
   #hasUnreplacedSender = false
+  /** Whether a sender has crashed or was cut off since this node has joined. */
+  #hasSeenFault = false
   #repeatAt = Infinity
   #hasMissed = false
 
-  /** Whether batches from before the join can still arrive. */
+  /**
+   * Whether a batch or a loss may date from before the join, so that values which other nodes have stored are still
+   * fresh. This ends with the first lost sender, because that sender may have changed any value without telling a node.
+   */
   isNew(now: number): boolean {
-    return now < this.#syncedAt + replayTime
+    return this.#expectsReplays(now) && !this.#hasSeenFault
   }
 
   /**
@@ -162,6 +167,11 @@ export class LossDetector {
     return true
   }
 
+  /** Whether batches from before the join can still arrive. */
+  #expectsReplays(now: number): boolean {
+    return now < this.#syncedAt + replayTime
+  }
+
   #checkGap(sender: Sender, now: number): void {
     if (sender.gap === undefined || sender.covered >= sender.gap.upTo) {
       sender.gap = sender.covered < sender.latest ? { upTo: sender.latest, since: now } : undefined
@@ -172,6 +182,7 @@ export class LossDetector {
     const absence = now - (sender.unlistedAt ?? now)
     if (absence < gracePeriod) return "Keep"
     if (sender.isFinished || sender.isReplayed) return absence > replayTime && !sender.gap ? "Forget" : "Keep"
+    this.#hasSeenFault = true
     const hasRestarted = this.#some(({ node, unlistedAt }) => node === sender.node && unlistedAt === undefined)
     if (hasRestarted) {
       this.markMissed()
@@ -204,7 +215,7 @@ export class LossDetector {
       ahead: new Set(),
       gap: undefined,
       isFinished: false,
-      isReplayed: this.isNew(now),
+      isReplayed: this.#expectsReplays(now),
       unlistedAt: now,
       isLost: false
     }
