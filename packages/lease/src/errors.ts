@@ -24,7 +24,8 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 }
 
 /**
- * The program uses leases, but its node has no lease store. Set `GOSSIP_DATABASE_URL` or `GOSSIP_LEASE_STORE`.
+ * The program uses leases, but its node has no lease store. Set `GOSSIP_DATABASE_URL`, or in Kubernetes
+ * `GOSSIP_LEASE_STORE=kubernetes`. If you provide a `SqlClient` to the node, set `GOSSIP_LEASE_STORE=sql` instead.
  *
  * @category errors
  * @since 0.1.0

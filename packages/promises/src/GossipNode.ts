@@ -185,7 +185,7 @@ export interface SchemaOptions<Input, Output> {
 
 /**
  * Carries messages to the subscribers in all processes. A subscriber gets each message at most once, and the messages
- * of one process in order. If it has missed messages, it gets a {@link Gap}.
+ * of one process in order. If it has missed messages, it gets a {@link Gap}, except in rare cases.
  *
  * A message can contain everything that JSON can, and also binary data, `Date`, `Map`, `Set` and `BigInt`. Binary data
  * arrives as a `Buffer`. The format is MessagePack.

@@ -10,6 +10,11 @@
  * node. A join or an orderly stop evicts nothing. If an invalidated key has over 4096 characters, the other nodes drop
  * the whole cache.
  *
+ * **Gotchas**
+ *
+ * If a node stores the result of such a lookup in a shared store, only that node can remove the result again. So the
+ * old value stays until its time to live ends if the node ends, or is cut off for long, before the invalidation arrives.
+ *
  * @stability unstable
  * @since 0.1.0
  */

@@ -9,7 +9,8 @@
  * **When to use**
  *
  * Use Swim if you have no special needs. A node sends the same number of datagrams in clusters of any size, and notices
- * a crash within seconds. If only the process has ended, as after `kill -9`, it needs less than a second.
+ * a crash within seconds. If only the process has ended, as after `kill -9`, it normally needs less than a
+ * second.
  *
  * **Details**
  *

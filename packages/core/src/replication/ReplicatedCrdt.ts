@@ -1,6 +1,7 @@
 /**
  * A conflict-free replicated data type (CRDT) that all nodes share: a counter, set, register or map. Each node can
- * write at any time, and no write is lost. The module `Crdt` describes the available types.
+ * write at any time, and the nodes merge concurrent writes by the rule of the type. So a counter loses no increment.
+ * The module `Crdt` describes the available types.
  *
  * **When to use**
  *

@@ -33,9 +33,9 @@
  * **Details**
  *
  * A subscriber gets each message **once**, and the messages of one publishing process **in order**. If it misses
- * messages, it is told of a **gap**. This happens if the node is unreachable for longer than the `retention` of
- * `Broadcast.Options`, or if the subscriber is too slow. The `Strategy` of the node or of the topic decides how
- * messages spread.
+ * messages, it is told of a **gap**, except in rare cases. A subscriber misses messages if its node is unreachable for
+ * about the `retention` of `Broadcast.Options` or longer, or if the subscriber is too slow. The `Strategy` of the node
+ * or of the topic decides how messages spread.
  *
  * @since 0.1.0
  */

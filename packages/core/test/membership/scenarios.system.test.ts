@@ -127,6 +127,27 @@ describe("dead members that an operator forgets", () => {
 
 describe.each(Object.entries(protocols))("with %s", (_, parts) => {
   it.simulation(
+    "no node is declared dead because of a missing link, or because another node receives nothing",
+    { nodes: 4, parts },
+    (sim) =>
+      Effect.gen(function*() {
+        const healthy = ["n0", "n1", "n2"]
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+        const told = yield* watch(sim, healthy)
+        const deaths = () => texts(told).filter((text) => text.includes("Died"))
+
+        yield* sim.inject(Fault.missingLink("n1", "n2"))
+        yield* sim.advance("1 minute")
+        assert.deepStrictEqual(deaths(), [])
+
+        // n3 now accuses all other nodes, and they hear its accusations
+        yield* sim.inject(Fault.oneWayPartition(healthy, ["n3"]))
+        yield* sim.advance("1 minute")
+        assert.deepStrictEqual(deaths().filter((text) => !text.endsWith("n3")), [])
+      })
+  )
+
+  it.simulation(
     "all nodes declare a crashed and a cut-off node dead, and list the running one as alive when it is back",
     { nodes: 5, parts },
     (sim) =>

@@ -156,6 +156,21 @@ describe("order", () => {
   )
 
   it.simulation(
+    "a topic without order delivers each message once, although datagrams are repeated",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1", loose)
+        yield* sim.inject(Fault.link(sim.running(), { loss: 0.2, duplication: 0.5, latency: Latency.uniform(1, 50) }))
+        const numbers = Array.range(1, 30)
+        for (const number of numbers) yield* Effect.andThen(publish(sim, "n0", [number], loose), sim.advance(10))
+        yield* sim.advance("20 seconds")
+        assert.sameMembers(log.filter((entry) => entry !== "gap"), numbers)
+      })
+  )
+
+  it.simulation(
     "a publisher that restarts with the same name starts a new sequence",
     options,
     (sim) =>
