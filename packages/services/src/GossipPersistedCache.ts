@@ -12,8 +12,9 @@
  *
  * **Gotchas**
  *
- * If a node stores the result of such a lookup in a shared store, only that node can remove the result again. So the
- * old value stays until its time to live ends if the node ends, or is cut off for long, before the invalidation arrives.
+ * A node can write an old value to a shared store just before the invalidation of its key arrives. The invalidation
+ * then removes that value. But if the node ends first, or misses the invalidation, the value can stay for its whole
+ * time to live.
  *
  * @stability unstable
  * @since 0.1.0
