@@ -18,7 +18,8 @@ const anchorOfExport = (document: string, module: PublicModule, text: string): s
   const qualified = new RegExp(`^\`${module.name}\\.(\\w+)\`$`).exec(text)?.[1]
   // the package `promises` exports names instead of modules
   const name = qualified ?? /^`(\w+)`$/.exec(text)?.[1]
-  if (name === undefined || text === `\`${module.name}\``) return ""
+  const namesModule = text === `\`${module.name}\`` || text === `\`${module.name}.ts\``
+  if (name === undefined || namesModule) return ""
 
   const page = fs.readFileSync(path.join(referenceFolder, `${module.name}.md`), "utf8")
   const anchor = new RegExp(`<a id="([^"]+)"></a>\\s+### ${name}\\b`).exec(page)?.[1]

@@ -27,7 +27,7 @@ import { firstDelay, retryDelay, Seeds } from "./seeds.ts"
 /** The description of the failure if a request turns out to have reached this node itself. */
 export const ownAddress = "this is the node's own address"
 
-const remedy = "If other nodes run, check their addresses and the firewall"
+const remedy = "If other nodes run, check their addresses, the cluster key and the firewall"
 
 /** A seed that did not answer, and the reason. */
 export interface SeedFailure {

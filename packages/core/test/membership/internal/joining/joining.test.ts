@@ -118,7 +118,7 @@ describe("joining", () => {
     node.advance(60_000)
     assert.deepStrictEqual(node.logs, [
       "Warn: this node runs alone: no other node answers. It keeps trying (seeds: 10.0.0.1:7946). "
-      + "If other nodes run, check their addresses and the firewall"
+      + "If other nodes run, check their addresses, the cluster key and the firewall"
     ])
     node.receive(peer(9).alive)
     const updates = [1, 2, 3].map((index) => peer(index).alive)

@@ -47,7 +47,7 @@ describe("nodes with seeds", () => {
       node.answer(second!, undefined, "it did not answer in time")
       const warning = node.logs.at(-1)!
       const match =
-        /^Warn: no seed answered, trying again in ([0-9.]+) s: 10\.0\.0\.1:7946 \(it cannot be reached\), 10\.0\.0\.2:7946 \(it did not answer in time\)\. If other nodes run, check their addresses and the firewall$/
+        /^Warn: no seed answered, trying again in ([0-9.]+) s: 10\.0\.0\.1:7946 \(it cannot be reached\), 10\.0\.0\.2:7946 \(it did not answer in time\)\. If other nodes run, check their addresses, the cluster key and the firewall$/
           .exec(warning)
       assert.isNotNull(match, warning)
       const start = node.now
@@ -88,7 +88,7 @@ describe("nodes with seeds", () => {
     node.advance(10_000)
     assert.deepStrictEqual(node.logs, [
       "Warn: this node runs alone: no other node answers. It keeps trying (seeds: 10.0.0.1:7946). "
-      + "If other nodes run, check their addresses and the firewall"
+      + "If other nodes run, check their addresses, the cluster key and the firewall"
     ])
     assert.strictEqual(node.countOf("syncs join"), 1)
     assert.isAbove(node.countOf("syncs reconnect"), 0)
