@@ -6,7 +6,10 @@ import { Layer, Schema } from "effect"
 class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
 class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
 
-const RumorNode = NodeGossip.layer({ cluster: "shop", broadcast: { antiEntropy: { mode: "pull" } } }).pipe(
+const RumorNode = NodeGossip.layer({
+  cluster: "shop",
+  broadcast: { antiEntropy: { mode: "pull" } }
+}).pipe(
   Layer.provide([RumorMongering.layer({ mode: "push", k: 2 }), ClusterBus.layer()])
 )
 

@@ -269,3 +269,22 @@ describe("a receiver of sealed datagrams", () => {
     })
   }
 })
+
+describe("a sealed transport", () => {
+  test("sends no key to a peer, whether that peer knows the key or not", function*() {
+    const { client, send, server, wire } = yield* makePair()
+    for (const keys of [[oldKey], [oldKey, newKey], [newKey, oldKey], [newKey]]) {
+      yield* client.setKeys(...keys)
+      send(1)
+      yield* Effect.sleep("5 seconds")
+    }
+    assert.isNotEmpty(server.received)
+    assert.include(server.refusals, "UnknownKey")
+
+    const sent = wire.datagrams.map((datagram) => String.fromCharCode(...datagram)).join("")
+    for (const key of [oldKey, newKey]) {
+      assert.notInclude(sent, key)
+      assert.notInclude(sent, atob(key))
+    }
+  })
+})
