@@ -10,6 +10,12 @@
  * node. A join or an orderly stop evicts nothing. If an invalidated key has over 4096 characters, the other nodes drop
  * the whole cache.
  *
+ * **Gotchas**
+ *
+ * A node can write an old value to a shared store just before the invalidation of its key arrives. The invalidation
+ * then removes that value. But if the node ends first, or misses the invalidation, the value can stay for its whole
+ * time to live.
+ *
  * @stability unstable
  * @since 0.1.0
  */
