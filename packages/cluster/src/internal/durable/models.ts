@@ -173,9 +173,9 @@ export interface State<S, T = never, E = never> {
   /** The state, with the changes of the running handler. */
   readonly get: Effect.Effect<S>
   /**
-   * Changes the state, and returns the new one. `f` must be pure, and must not modify its argument. Later handlers get a
-   * copy that the schema has made, without the fields that are outside the schema. Objects that `f` takes over from its
-   * argument stay the same objects, until the entity is loaded again.
+   * Changes the state, and returns the new one. `f` must be pure, and must not modify its argument. The entity keeps the
+   * result of `f` itself, so do not change that object later. Fields outside the schema are not stored, and so they
+   * disappear when the entity is loaded again.
    */
   readonly update: (f: (state: S) => S) => Effect.Effect<S>
   /** Adds an event to the history. Followers get it after the commit. */

@@ -11,7 +11,6 @@ import { deletion } from "../../messages/protocol.ts"
 import { exceeds, sizeOf } from "../../names.ts"
 import type { Definition } from "../definition.ts"
 import * as Row from "./row.ts"
-import * as UnchangedObjects from "./unchangedObjects.ts"
 import * as UnknownFields from "./unknownFields.ts"
 
 export interface Change<S> {
@@ -111,11 +110,10 @@ export class Draft<S> {
   }
 
   #encodeState<T, E>({ state: format }: Definition<S, T, E>): Row.State<S> {
-    if (this.value === this.#state.value) return this.#state
+    const { value } = this
+    if (value === this.#state.value) return this.#state
     const former = this.#state.fields
-    // Keep a copy in place of the handler's object, so that the entity has the same state before and after a reload.
-    const { json: known, value: copy } = format.copy(this.value)
-    const value = UnchangedObjects.keep(this.#state.value, this.value, copy)
+    const known = format.toJson(value)
     const all = former === undefined ? known : UnknownFields.keep(former.all, former.known, known)
     const stored = { ...this.#state.stored, ...format.toStored(all) }
     return { value, stored, fields: former && { all, known } }

@@ -13,11 +13,6 @@ export type Versioned = typeof Versioned.Type
 export interface Format<A> {
   /** Returns JSON in the newest version. Throws if the value does not match the schema. */
   readonly toJson: (value: A) => unknown
-  /**
-   * Like `toJson`, but also returns the value as a later read would decode it. The result shares no object with the
-   * given value, and has no fields outside the schema.
-   */
-  readonly copy: (value: A) => { readonly value: A; readonly json: unknown }
   /** Converts JSON from the newest version to the one that this code stores. */
   readonly toStored: (json: unknown) => Versioned
   /**
@@ -62,16 +57,11 @@ export const make = <A>(
   { migrations, write = migrations.length + 1 }: Versions = { migrations: [] }
 ): Format<A> => {
   const codec = Schema.toCodecJson(schema)
-  const encode = Schema.encodeSync(codec)
   const decode = Schema.decodeUnknownSync(codec)
   const known = migrations.length + 1
   const unwritten = migrations.slice(write - 1)
   return {
-    toJson: encode,
-    copy: (value) => {
-      const json = copy(encode(value))
-      return { value: decode(json), json }
-    },
+    toJson: Schema.encodeSync(codec),
     toStored: (json) => ({
       version: write,
       data: unwritten.reduceRight((data, step) => step.down?.(copy(data)), json)
