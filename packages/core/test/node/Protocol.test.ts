@@ -142,8 +142,9 @@ describe("a protocol of the application", () => {
       isBulk,
       make: (context) => ({ start: () => {}, receive: () => {}, respond: () => note(), context })
     })
-    run({ nodes: 2, faults: [Fault.blockUdp(["n0"], { at: "1 second" })] }, (sim) =>
+    run({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
+        yield* sim.inject(Fault.blockUdp(["n0"], { at: "1 second" }))
         const attached = yield* sim.on("n0", attach(protocol))
         yield* sim.on("n1", attach(protocol))
         yield* sim.advance("10 seconds")
