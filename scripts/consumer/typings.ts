@@ -12,7 +12,7 @@ import { root, run } from "../processes.ts"
 const read = (folder: string, file: string) => Fs.readFileSync(Path.join(folder, file), "utf8")
 
 /** Matches the tag, the rest of its comment, and the name of the member or the export after that comment. */
-const hiddenName = /@internal\b[^]*?\*\/\s*(?:readonly |export \w+ )?(\w*)/g
+const hiddenName = /@internal\b[^]*?\*\/\s*(?:readonly |export \w+ |interface |type |const |class )?(\w*)/g
 
 /**
  * Fails if the typings of a package still declare a hidden member. This happens if the member is in a type literal in an
@@ -32,7 +32,8 @@ export const checkHiddenMembers = (installed: string) =>
       const text = read(installed, typings)
       // a call signature has no name, so only its tag can show it
       if (name === "") return text.includes("@internal")
-      return new RegExp(`^\\s*(readonly |export (declare )?\\w+ )?${name}\\b`, "m").test(text)
+      const declaration = "readonly |export (declare )?\\w+ |(declare )?(interface|type|const|class) "
+      return new RegExp(`^\\s*(${declaration})?${name}\\b`, "m").test(text)
     })
     Assert.deepEqual(visible, [], "The typings contain members with the tag @internal")
   })
@@ -49,7 +50,7 @@ export const checkSamples = Effect.gen(function*() {
     }
   }
   // A reference makes the compiler read the typings in `dist` instead of the sources. `promises` has no hidden members,
-  // and the release moves its typings, so the samples use its sources.
+  // and the release puts its typings where a reference does not look for them. So the samples use its sources.
   const references = Fs.globSync("packages/*/tsconfig.build.json", { cwd: root, exclude: ["packages/promises/*"] })
     .map((file) => ({ path: Path.join(root, file) }))
   const compilerOptions = {

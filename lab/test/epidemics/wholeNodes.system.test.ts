@@ -85,7 +85,7 @@ it(`${nodes} whole nodes have the residue and the traffic of table 1 of Demers e
       assert.closeTo(mean, asynchronous[name], 4 * errorOfDifference, `${figure}, compared with the lab`)
 
       // the paper prints only two digits, so its 1.7 can be 3% too low or too high
-      const margin = 4 * errorOfDifference + 0.03 * row[name]
+      const margin = 4 * error + 0.03 * row[name]
       const effectOfTiming = asynchronous[name] - synchronous[name]
       assert.closeTo(mean - effectOfTiming, row[name], margin, `${figure}, compared with the paper`)
     }

@@ -1,5 +1,5 @@
 /**
- * The unpublished parts that the other packages of effect-gossip import as `@effect-gossip/core/internal`. Any release
+ * The internal helpers that the other packages of effect-gossip import as `@effect-gossip/core/internal`. Any release
  * can change them, so these packages require exactly the same version of `core`. Do not use this module in an
  * application.
  *

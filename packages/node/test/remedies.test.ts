@@ -1,8 +1,8 @@
 /**
- * Checks that a user of `NodeGossip.layer` can reach each name in the remedy of a problem.
+ * Checks that a user of `NodeGossip.layer` can use each option, command or export that the remedy of a problem names.
  *
- * The checked names are those in backticks. A bare name, such as `capacity`, must be an option of `NodeGossip.layer` with
- * its full path. Otherwise the text must also name the owner of the option, such as `Topic.Service`.
+ * The checked names are those in backticks. An option of `NodeGossip.layer` must appear with its full path, such as
+ * `broadcast.maxBytes`. For any other option, the text must also name its owner, such as `Topic.Service`.
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema, SchemaAST } from "effect"

@@ -24,7 +24,10 @@ const isLiteralOf = (type: "string" | "number", ast: SchemaAST.AST): boolean => 
 const membersOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
   ast._tag === "Union" && ast.encoding === undefined ? ast.types.flatMap(membersOf) : [ast]
 
-/** Widens the members of a union. All literals of one type become one member, because the encoding allows only one. */
+/**
+ * Widens the members of a union. All literals of one type become one member, because an encoded union can have only one
+ * member for strings, and one for numbers.
+ */
 const widenMembers = (union: SchemaAST.Union): ReadonlyArray<SchemaAST.AST> => {
   const widened = membersOf(union).map((member) => {
     if (isLiteralOf("string", member)) return Schema.String.ast
@@ -58,11 +61,13 @@ const widen = (ast: SchemaAST.AST, isInUnion: boolean): SchemaAST.AST => {
   }
   if (ast._tag === "Arrays") {
     const elements = ast.elements.map(widenPart)
-    // The elements of an array (`rest`) stay, because an array of literals has other bytes than one of strings or numbers.
+    // The elements of an array (`rest`) stay, because an array of literals is encoded differently from an array of
+    // strings or numbers.
     return new SchemaAST.Arrays(ast.isMutable, elements, ast.rest, annotations, undefined, undefined, context)
   }
   return ast
 }
 
+/** Returns a codec that also accepts the keys of an older, less strict schema. */
 export const lenientKeys = <K>(schema: Schema.Codec<K, unknown, never, never>): Binary<K> =>
   binary(Schema.make<Schema.Codec<K, unknown>>(widen(schema.ast, false)), { disableChecks: true })

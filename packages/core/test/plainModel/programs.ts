@@ -1,4 +1,7 @@
-/** Generates programs for a subject, and runs them on one to three whole nodes whose clocks differ. */
+/**
+ * Generates programs for a subject, and runs them on one to three whole nodes whose clocks differ. A program is a list
+ * of commands, each of which runs at one node.
+ */
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
@@ -21,6 +24,7 @@ interface Program {
 const hour = 3_600_000
 
 const programsOf = (subject: AnySubject, nodeCounts: ReadonlyArray<number>): Arbitrary.Arbitrary<Program> => {
+  // a value that appears twice in a list is chosen more often
   const small = of([0, 100, 2000, -2000, 20_000, 0])
   // At most one clock is wrong by an hour. If all clocks differed that much, the nodes could not tell the correct time,
   // and could refuse each other's writes.

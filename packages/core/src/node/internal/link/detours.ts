@@ -13,8 +13,8 @@
  * ```
  *
  * If the peer at 10.0.0.5:7946 is missing, the node sends to 192.0.2.1:4000 from then on, which is called a detour.
- * Otherwise the node checks the path to 10.0.0.5:7946, and the source of that check's ack shows whether the claim is
- * true.
+ * If that peer is not missing, but is a live member, the node checks the path to 10.0.0.5:7946. The source of that
+ * check's ack then shows whether the claim is true.
  *
  * `senders.ts` stores the addresses, and explains how a peer that moves behind NAT later becomes missing. `paths.ts`
  * runs the checks, and tells this module which addresses do not answer.
@@ -26,6 +26,8 @@ import type { Diagnosis } from "../../Status.ts"
 import { headerSize } from "../frame.ts"
 import { encodeMessage, type Message, type PathProbe, probeFrom, randomNonce } from "./messages.ts"
 import type { Senders } from "./senders.ts"
+
+const remedy = "Check the option `advertise` (GOSSIP_ADVERTISE) of that node"
 
 /**
  * If the transport refuses to send to a peer, the node looks for another address of that peer for this many
@@ -72,7 +74,7 @@ export class Detours {
   /** Called for each received message. `Paths.received` explains the parameters. */
   received(from: Address, isReachable: boolean): void {
     if (isReachable) this.#senders.heard(from)
-    if (this.#isUnknown(from)) this.#inquire(from)
+    if (this.#shouldAsk(from)) this.#inquire(from)
   }
 
   /** Called when a peer has responded to a request at this address. */
@@ -88,7 +90,7 @@ export class Detours {
   missed(to: Address): void {
     this.#senders.missed(to)
     if (!this.#senders.isMissing(to)) return
-    for (const address of this.#connected.keys()) if (this.#isUnknown(address)) this.#inquire(address)
+    for (const address of this.#connected.keys()) if (this.#shouldAsk(address)) this.#inquire(address)
   }
 
   /**
@@ -105,7 +107,7 @@ export class Detours {
 
   // Returns whether the node should ask a source which address it advertises, because the source could belong to a
   // missing peer. The node does not ask the address of a live member.
-  #isUnknown(source: Address): boolean {
+  #shouldAsk(source: Address): boolean {
     return this.#senders.isUnknown(source, this.#context.now) && !this.#isMember(source)
   }
 
@@ -156,8 +158,10 @@ export class Detours {
     // Record the source of the ack as the peer's source, unless a live member has that address, or the node already
     // reaches the peer through a detour. These two exceptions protect addresses that work: the nonce proves only that
     // the ack answers the probe, and its source address can still be forged.
-    const isFree = !this.#isMember(source) && senders.route(advertised) === advertised
-    if (isFree && source !== advertised && senders.advertised(source) !== advertised) senders.learn(advertised, source)
+    const mayRecordSource = !this.#isMember(source) && senders.route(advertised) === advertised
+    if (mayRecordSource && source !== advertised && senders.advertised(source) !== advertised) {
+      senders.learn(advertised, source)
+    }
     senders.heard(advertised)
   }
 
@@ -172,7 +176,7 @@ export class Detours {
     this.#context.warn(
       "detour",
       `${advertiser}, which this node cannot reach${reason}. The node answers at ${source}, so this node sends to ` +
-        `${source} instead. Check the option \`advertise\` (GOSSIP_ADVERTISE) of that node`,
+        `${source} instead. ${remedy}`,
       { ...this.#wrongAddress(to, () => this.#senders.route(to) !== to), severity: "Warning" }
     )
   }
@@ -189,7 +193,7 @@ export class Detours {
       this.#context.warn(
         "refused",
         `${advertiser}, which this node cannot reach (${refusal}): messages reach it only through other members. ` +
-          "Check the option `advertise` (GOSSIP_ADVERTISE) of that node",
+          remedy,
         this.#wrongAddress(to, () => this.#senders.isMissing(to))
       )
     })
@@ -200,7 +204,7 @@ export class Detours {
       kind: "WrongAddress",
       severity: "Error",
       nodes: [this.#options.nameOf(to) ?? to],
-      remedy: "Check the option `advertise` (GOSSIP_ADVERTISE) of that node",
+      remedy,
       isActive: () => this.#isMember(to) && isActive()
     }
   }
