@@ -236,6 +236,9 @@ importers:
       socket.io-client:
         specifier: 'catalog:'
         version: 4.8.4
+      ws:
+        specifier: 8.23.3
+        version: 8.23.3
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -243,6 +246,9 @@ importers:
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
       playwright-core:
         specifier: 1.64.1
         version: 1.64.1

@@ -1,8 +1,9 @@
 /** Prints the mean of the numbers of all running processes. Start `node examples/average/main.ts 10` several times. */
+import { Gossip } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Console, Effect, Layer, Schedule, Stream } from "effect"
+import { Console, Effect, Schedule, Stream } from "effect"
 import { Argument, Command } from "effect/cli"
 import { Average } from "./Average.ts"
 
@@ -19,5 +20,5 @@ const Node = NodeGossip.layer({ cluster: "average" })
 Command.make(
   "average",
   { number: Argument.Finite("number") },
-  ({ number }) => Effect.provide(printChanges, Layer.provide(Average.layer(() => number), Node))
+  ({ number }) => Effect.provide(printChanges, Gossip.provideNode(Average.layer(() => number), Node))
 ).pipe(Command.run({ version: "0.1.0" }), Effect.provide(NodeServices.layer), NodeRuntime.runMain)

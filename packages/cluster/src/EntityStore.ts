@@ -138,6 +138,7 @@ export const layerSqlWith = (
  *
  * ```ts import.meta.vitest check
  * import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
+ * import { Gossip } from "@effect-gossip/core"
  * import { NodeGossip } from "@effect-gossip/node"
  * import * as PgClient from "@effect/sql-pg/PgClient"
  * import { Config, Layer } from "effect"
@@ -148,7 +149,7 @@ export const layerSqlWith = (
  * const Main = Carts.pipe(
  *   Layer.provide(EntityStore.layerSql),
  *   Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
- *   Layer.provide(NodeGossip.layer({ cluster: "shop" })),
+ *   Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })),
  *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
  * )
  * ```

@@ -11,12 +11,17 @@
  *
  * ```ts import.meta.vitest check
  * import { GossipCluster } from "@effect-gossip/cluster"
+ * import { Gossip } from "@effect-gossip/core"
  * import { NodeGossip } from "@effect-gossip/node"
  * import * as PgClient from "@effect/sql-pg/PgClient"
  * import { Config, Layer } from "effect"
+ * import type { Sharding } from "effect/cluster"
  *
- * const Runner = GossipCluster.layer({ storage: "sql" }).pipe(
- *   Layer.provide(NodeGossip.layer({ cluster: "shop" })),
+ * declare const Entities: Layer.Layer<never, never, Sharding.Sharding>
+ *
+ * const Main = Entities.pipe(
+ *   Layer.provideMerge(GossipCluster.layer({ storage: "sql" })),
+ *   Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })),
  *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
  * )
  * ```

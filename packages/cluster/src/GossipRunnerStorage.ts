@@ -62,21 +62,25 @@ export const layerSql: Layer.Layer<
  *
  * ```ts import.meta.vitest check
  * import { GossipRunnerStorage } from "@effect-gossip/cluster"
+ * import { Gossip } from "@effect-gossip/core"
  * import { NodeGossip } from "@effect-gossip/node"
  * import * as NodeClusterSocket from "@effect/platform-node/NodeClusterSocket"
  * import { Layer } from "effect"
- * import { ShardingConfig, SqlMessageStorage } from "effect/cluster"
+ * import { type Sharding, ShardingConfig, SqlMessageStorage } from "effect/cluster"
  * import { Digest } from "effect/crypto"
  *
  * // add your own settings here, because both layers must get the same ones
  * const shardingConfig = { refreshAssignmentsInterval: "100 millis" } as const
  *
- * // before: NodeClusterSocket.layer()
- * const Runner = NodeClusterSocket.layer({ storage: "byo", shardingConfig }).pipe(
+ * declare const Entities: Layer.Layer<never, never, Sharding.Sharding>
+ *
+ * const Main = Entities.pipe(
+ *   // before: NodeClusterSocket.layer()
+ *   Layer.provideMerge(NodeClusterSocket.layer({ storage: "byo", shardingConfig })),
  *   Layer.provideMerge(SqlMessageStorage.layer.pipe(Layer.provide(Digest.layerWebCrypto))),
  *   Layer.provide(GossipRunnerStorage.layerSqlMixed),
  *   Layer.provide(ShardingConfig.layerFromEnv(shardingConfig)),
- *   Layer.provide(NodeGossip.layer({ cluster: "shop" }))
+ *   Gossip.provideNode(NodeGossip.layer({ cluster: "shop" }))
  * )
  * ```
  *

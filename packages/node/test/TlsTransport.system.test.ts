@@ -10,6 +10,7 @@ import * as Fs from "node:fs"
 import * as Net from "node:net"
 import * as Tls from "node:tls"
 import { makeAuthority } from "../../../scripts/servers/certificates.ts"
+import { startUnresponsive } from "../../../scripts/servers/unresponsive.ts"
 import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
 import { peer } from "../../testkit/src/internal/transportSuite/peer.ts"
 import { start } from "./nodes.ts"
@@ -27,6 +28,7 @@ suite("TlsTransport", {
     TlsTransport.layer(optionsWith({ ...options, port: address === undefined ? 0 : Address.parts(address).port })),
   stranger: () => UdpTransport.layer({ host, port: 0 }),
   unreachable: Address.makeUnsafe({ host, port: 1 }),
+  unresponsive: startUnresponsive(host),
   time: "live",
   settle: "500 millis"
 })
@@ -227,3 +229,20 @@ it.live("NodeGossip uses TLS with its variables, and does not start if one is mi
     assert.include((yield* Effect.flip(start(Node, env))).message, "GOSSIP_TLS_CA")
     assert.include((yield* start(Node, { ...env, GOSSIP_TLS_CA: shared.ca })).lines[0], "protection: tls,")
   }))
+
+// Only Linux has all of 127.0.0.0/8 without further set-up.
+it.live.runIf(process.platform === "linux")(
+  "a transport connects from the address to which it is bound",
+  () =>
+    Effect.gen(function*() {
+      const server = yield* TlsTransport.make(optionsWith({}))
+      const client = yield* open({ host: "127.0.0.22" })
+      const sources: Array<string> = []
+      yield* server.accept((from, connection) => {
+        sources.push(Address.parts(from).host)
+        return echo(from, connection)
+      })
+      yield* roundTrip(client, server.address, Uint8Array.of(1))
+      assert.deepStrictEqual(sources, ["127.0.0.22"])
+    })
+)

@@ -33,14 +33,17 @@ import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import { connections } from "./internal/transportSuite/connections.ts"
 import { datagrams } from "./internal/transportSuite/datagrams.ts"
 import type { OpenOptions, Register } from "./internal/transportSuite/fixture.ts"
 import { lifecycle } from "./internal/transportSuite/lifecycle.ts"
-import { peer } from "./internal/transportSuite/peer.ts"
+import { type Peer, peer } from "./internal/transportSuite/peer.ts"
 import { strangers } from "./internal/transportSuite/strangers.ts"
 import { transfers } from "./internal/transportSuite/transfers.ts"
+import { unresponsivePeer } from "./internal/transportSuite/unresponsivePeer.ts"
+import { close, orDieAfter } from "./internal/transportSuite/waits.ts"
 import * as VirtualTime from "./VirtualTime.ts"
 
 // -----------------------------------------------------------------------------
@@ -80,6 +83,13 @@ export interface Options<R = never, E = never> {
   /** An address at which no transport is listening. A connection to this address must fail within 4 seconds. */
   readonly unreachable: Address
 
+  /**
+   * Starts a peer that never answers, like a frozen process, and returns its address. For a transport over TCP, start a
+   * server that accepts connections and never reads. The suite checks that this peer delays no other peer. Default: the
+   * suite skips that test.
+   */
+  readonly unresponsive?: Effect.Effect<Address, Error, R | Scope.Scope> | undefined
+
   /** Clock of the tests: the real clock, virtual time, or Effect's `TestClock`, which the suite advances. */
   readonly time: "live" | "TestClock" | "VirtualTime"
 
@@ -104,24 +114,25 @@ export const suite = <R = never, E = never>(name: string, options: Options<R, E>
       const shared = yield* Layer.build((options.shared ?? Layer.empty) as Layer.Layer<R, E>)
       let index = 0
       const open = (layer: typeof options.layer, asked?: Omit<OpenOptions, "index">) =>
-        Effect.suspend(() => Layer.build(layer({ ...asked, index: index++ }))).pipe(
-          Effect.map((context) => peer(Context.get(context, Transport))),
+        orDieAfter("open", Effect.suspend(() => Layer.build(layer({ ...asked, index: index++ }))), 60).pipe(
+          Effect.map((context) => withTimeLimits(peer(Context.get(context, Transport)))),
           Effect.provideContext(shared)
         )
       yield* test({
         open: (asked) => open(options.layer, asked),
         openStranger: options.stranger && open(options.stranger),
+        openUnresponsive: Effect.suspend(() => options.unresponsive!).pipe(Effect.orDie, Effect.provideContext(shared)),
         unreachable: options.unreachable,
         settle: Effect.sleep(options.settle ?? "100 millis")
       })
-    })
+    }).pipe(scopedWithTimeLimit)
     switch (options.time) {
       case "live":
-        return it.live(name, () => program)
+        return it.live(name, () => program, testTimeout)
       case "TestClock":
-        return it.effect(name, () => Effect.andThen(Effect.forkScoped(passing), program))
+        return it.effect(name, () => Effect.andThen(Effect.forkScoped(passing), program), testTimeout)
       case "VirtualTime":
-        return it(name, () => VirtualTime.runUnsafe(Effect.scoped(program)))
+        return it(name, () => VirtualTime.runUnsafe(program), testTimeout)
     }
   }
   describe(name, () => {
@@ -130,9 +141,25 @@ export const suite = <R = never, E = never>(name: string, options: Options<R, E>
     describe("the end that connects", () => transfers(register, "client"))
     describe("the end that accepts", () => transfers(register, "server"))
     describe("strangers", () => strangers(register))
+    describe.skipIf(options.unresponsive === undefined)(
+      "with the option unresponsive",
+      () => unresponsivePeer(register)
+    )
     describe("lifecycle", () => lifecycle(register))
   })
 }
+
+/** Replaces vitest's limit of 5 s, so that a limit of the suite ends a test first, and explains the failure. */
+const testTimeout = 180_000
+
+const withTimeLimits = (transport: Peer): Peer => ({
+  ...transport,
+  datagrams: orDieAfter("turn", transport.datagrams, 20),
+  accept: (handler) => orDieAfter("turn", transport.accept(handler), 20)
+})
+
+const scopedWithTimeLimit = <E>(test: Effect.Effect<void, E, Scope.Scope>) =>
+  Effect.acquireUseRelease(Scope.make(), (scope) => Scope.provide(test, scope), close)
 
 /** Advances the `TestClock` continuously. */
 const passing = Effect.forever(Effect.andThen(TestClock.adjust("1 millis"), Effect.yieldNow))

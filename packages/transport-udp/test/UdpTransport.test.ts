@@ -502,3 +502,20 @@ it.live("a receiver that throws causes one warning, and gets the next datagrams"
     assert.lengthOf(lines.filter((line) => line.includes("a bug")), 1)
   }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])))
 })
+
+// Only Linux has all of 127.0.0.0/8 without further set-up.
+it.live.runIf(process.platform === "linux")(
+  "a transport connects from the address to which it is bound",
+  () =>
+    Effect.gen(function*() {
+      const server = yield* open()
+      const client = yield* open({ host: "127.0.0.22" })
+      const sources: Array<string> = []
+      yield* server.accept((from, connection) => {
+        sources.push(Address.parts(from).host)
+        return echo(from, connection)
+      })
+      yield* roundTrip(client, server.address, Uint8Array.of(1))
+      assert.deepStrictEqual(sources, ["127.0.0.22"])
+    })
+)

@@ -2,7 +2,8 @@ import * as Address from "@effect-gossip/core/Address"
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { describe, it } from "@effect/vitest"
-import { hasLoopback6 } from "./utils.ts"
+import * as Effect from "effect/Effect"
+import { hasLoopback6, listen } from "./utils.ts"
 
 const suite = (name: string, host: string) =>
   TransportSuite.suite(name, {
@@ -12,6 +13,7 @@ const suite = (name: string, host: string) =>
     },
     // Nothing listens at this address: the port is reserved, and no known service uses it.
     unreachable: Address.makeUnsafe({ host, port: 1 }),
+    unresponsive: Effect.map(listen((socket) => socket.pause(), { host }), ({ address }) => address),
     time: "live"
   })
 

@@ -41,6 +41,9 @@ import { layerPart } from "../internal/parts.ts"
  * means that the others are unknown. A starting node then stays unready, even after `joinTimeout`, unless it finds a
  * ready node in another way. A ready node stays ready.
  *
+ * The node skips an item that is not an address, such as `":7946"`, and logs a warning. If no other node is left, the
+ * lookup counts as a failure.
+ *
  * A node repeats the lookup a few times per second while it starts, and later once per `reconnectInterval`.
  *
  * @category models

@@ -14,9 +14,17 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class Unprotected extends Schema.TaggedError<Unprotected>()("Unprotected", { address: Schema.String }) {
+export class Unprotected extends Schema.TaggedError<Unprotected>()("Unprotected", {
+  address: Schema.String,
+  /** Whether the transport comes from `Transport.fromMessages`. */
+  isChannel: Schema.optional(Schema.Boolean)
+}) {
   override get message() {
-    return `anyone on the network could control the node at ${this.address}: set the option keys (GOSSIP_KEYS) to the output of "openssl rand -base64 32", use TLS, or bind to 127.0.0.1. To accept the risk, set insecure: true (GOSSIP_INSECURE=true)`
+    const problem = `anyone on the network could control the node at ${this.address}`
+    const setKey = `set the option keys (GOSSIP_KEYS) to the output of "openssl rand -base64 32"`
+    return this.isChannel
+      ? `${problem}: ${setKey}. If no stranger can write to the channel, pass reach: "private" to Transport.fromMessages`
+      : `${problem}: ${setKey}, use TLS, or bind to 127.0.0.1. To accept the risk, set insecure: true (GOSSIP_INSECURE=true)`
   }
 }
 

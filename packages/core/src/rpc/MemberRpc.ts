@@ -10,6 +10,7 @@
  *
  * ```ts import.meta.vitest check
  * import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+ * import { Gossip } from "@effect-gossip/core"
  * import { NodeGossip } from "@effect-gossip/node"
  * import { Effect, Layer, Schema } from "effect"
  * import { Rpc, RpcGroup } from "effect/rpc"
@@ -30,7 +31,7 @@
  *   return { stock, stocks }
  * })
  *
- * const Main = Server.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "shop" })))
+ * const Main = Server.pipe(Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })))
  * ```
  *
  * **Details**

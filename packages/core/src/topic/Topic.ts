@@ -9,9 +9,9 @@
  * **Example** (Invalidating a cache on all nodes)
  *
  * ```ts import.meta.vitest check
- * import { Topic } from "@effect-gossip/core"
+ * import { Gossip, Topic } from "@effect-gossip/core"
  * import { NodeGossip } from "@effect-gossip/node"
- * import { Effect, Layer, Schema } from "effect"
+ * import { Effect, Schema } from "effect"
  *
  * class Evict extends Topic.Service<Evict>()("app/Evict", {
  *   payload: Schema.Struct({ key: Schema.String })
@@ -27,7 +27,7 @@
  *   yield* evict.publish({ key: "user:1" })
  * })
  *
- * const Main = Evict.layer.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "shop" })))
+ * const Main = Evict.layer.pipe(Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })))
  * ```
  *
  * **Details**

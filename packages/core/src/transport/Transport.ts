@@ -127,6 +127,13 @@ export class Transport extends Context.Service<Transport, {
    */
   readonly reach?: "private" | "loopback" | "network" | undefined
 
+  /**
+   * Whether `fromMessages` has made this transport, so that an error can name the options of the channel.
+   *
+   * @internal
+   */
+  readonly isChannel?: boolean | undefined
+
   /** How the transport authenticates its peers: with a cluster key, or with TLS. Default: not at all. */
   readonly protection?: "key" | "tls" | undefined
 
@@ -224,12 +231,27 @@ export interface MessageChannel<E = never> {
    * interpret it.
    */
   readonly address: Address
-  /** Sends a message of up to 257 KiB to a peer. A failure means that the peer cannot be reached. */
+  /**
+   * Sends a message of up to 257 KiB to a peer. The effect must fail if the peer refuses, or does not exist.
+   *
+   * The effect may wait for up to 5 s, for example while it opens a socket. It is then interrupted, and the queued
+   * messages of that peer fail. The transport makes one call at a time for each peer, but calls for different peers
+   * can overlap.
+   */
   readonly send: (to: Address, message: Uint8Array) => Effect.Effect<void, E>
-  /** The messages from peers, each with the address of its sender. The transport closes when the stream ends. */
+  /**
+   * The messages from peers, each with the `address` of its sender's channel. The transport closes when the stream
+   * ends.
+   */
   readonly messages: Stream.Stream<readonly [from: Address, message: Uint8Array], E>
+  /**
+   * The senders that can write to the channel. With `network`, a node starts only with a cluster key. Set `private` if
+   * the channel opens no port, like a `MessagePort` or a queue in a test. Default: `loopback` if `address` is a
+   * loopback address, and otherwise `network`.
+   */
+  readonly reach?: "private" | "loopback" | "network" | undefined
   /** Maximum size of a datagram, in bytes. Default: {@link defaultMaxDatagramSize}. */
-  readonly maxDatagramSize?: number
+  readonly maxDatagramSize?: number | undefined
 }
 
 /**
@@ -241,12 +263,14 @@ export interface MessageChannel<E = never> {
  *
  * **Gotchas**
  *
- * The transport counts as `private`, so a node starts without a key. Set a key if strangers can write to the channel.
+ * A node on the transport needs a cluster key, unless the channel has a loopback address, or sets `reach: "private"`.
  *
  * The transport never sends a message again. If the channel loses, repeats or reorders a message of a connection, the
  * next message resets that connection, and its open calls fail.
  *
  * A connection holds at most 256 KiB of unread bytes. With 4,096 open connections, the transport refuses further ones.
+ * At most 64 MiB of messages, for at most 4,096 peers, wait for `send`. If that memory is used up, the peer with the
+ * largest queue loses its messages.
  *
  * **Example** (Nodes in worker threads that share a `BroadcastChannel`)
  *
@@ -269,6 +293,7 @@ export interface MessageChannel<E = never> {
  *     )
  *     return yield* Transport.fromMessages({
  *       address,
+ *       reach: "private",
  *       messages,
  *       send: (to, message) => Effect.sync(() => channel.postMessage({ from: address, to, message }))
  *     })
@@ -281,7 +306,7 @@ export interface MessageChannel<E = never> {
 export const fromMessages = <E>(
   channel: MessageChannel<E>
 ): Effect.Effect<Transport["Service"], never, Scope.Scope> =>
-  messageTransport.make({ maxDatagramSize: defaultMaxDatagramSize, ...channel })
+  messageTransport.make(channel, channel.maxDatagramSize ?? defaultMaxDatagramSize)
 
 export {
   AddressInUse,

@@ -1,6 +1,7 @@
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
@@ -10,6 +11,8 @@ import { AddressInUse, TransportError } from "../../src/transport/errors.ts"
 import { type Connection, fromMessages, Transport } from "../../src/transport/Transport.ts"
 
 type Message = readonly [from: Address.Address, message: Uint8Array]
+
+const frozen = Address.fromStringUnsafe("frozen:1")
 
 /** A transport that sends messages to other transports of the test through queues. */
 const open = (peers: Map<Address.Address, Queue.Queue<Message>>) => (options: TransportSuite.OpenOptions) =>
@@ -27,11 +30,12 @@ const open = (peers: Map<Address.Address, Queue.Queue<Message>>) => (options: Tr
       return yield* fromMessages({
         address,
         send: (to, message) => {
+          if (to === frozen) return Effect.never
           const peer = peers.get(to)
           return peer === undefined ? Effect.fail("nobody is there") : Queue.offer(peer, [address, message] as const)
         },
         messages: Stream.fromQueue(queue),
-        ...(maxDatagramSize !== undefined && { maxDatagramSize })
+        maxDatagramSize
       })
     })
   )
@@ -39,6 +43,7 @@ const open = (peers: Map<Address.Address, Queue.Queue<Message>>) => (options: Tr
 TransportSuite.suite("Transport.fromMessages", {
   layer: open(new Map()),
   unreachable: Address.fromStringUnsafe("channel:9999"),
+  unresponsive: Effect.succeed(frozen),
   time: "TestClock"
 })
 
@@ -98,5 +103,85 @@ describe("Transport.fromMessages on a faulty channel", () => {
       // the transport has both ends of each connection
       yield* Effect.replicateEffect(connect, 2048, { concurrency: "unbounded" })
       assert.strictEqual((yield* Effect.flip(connect)).reason._tag, "Refused")
+    }))
+})
+
+describe("Transport.fromMessages with a `send` that waits", () => {
+  const healthy = Address.fromStringUnsafe("healthy:1")
+
+  /** A transport whose `send` runs `wait` for the frozen peer. `calls` has the peer and the last byte of each call. */
+  const withWait = Effect.fnUntraced(function*(wait: Effect.Effect<void, string>) {
+    const calls: Array<string> = []
+    const transport = yield* fromMessages({
+      address: Address.fromStringUnsafe("channel:1"),
+      maxDatagramSize: 256 * 1024,
+      messages: Stream.never,
+      send: (to, message) => {
+        calls.push(`${to} ${message.at(-1)}`)
+        return to === frozen ? wait : Effect.void
+      }
+    })
+    const sendAll = (to: Address.Address, ...bytes: Array<number>) => {
+      for (const byte of bytes) transport.send(to, Uint8Array.of(byte))
+    }
+    return { calls, sendAll, transport }
+  })
+
+  it.effect("sends the messages of a slow peer in order, one at a time, and gives each of them 5 s", () =>
+    Effect.gen(function*() {
+      const { calls, sendAll } = yield* withWait(Effect.sleep("4900 millis"))
+      sendAll(frozen, 1, 2, 3, 4)
+      sendAll(healthy, 9)
+      yield* TestClock.adjust("1 second")
+      assert.deepStrictEqual(calls.splice(0), ["frozen:1 1", "healthy:1 9"])
+      yield* TestClock.adjust("20 seconds")
+      assert.deepStrictEqual(calls, ["frozen:1 2", "frozen:1 3", "frozen:1 4"])
+    }))
+
+  it.effect("interrupts `send` after 5 s, fails the queued messages of that peer, and tries later ones", () =>
+    Effect.gen(function*() {
+      let interruptions = 0
+      const wait = Effect.onInterrupt(Effect.never, () => Effect.sync(() => interruptions++))
+      const { calls, sendAll, transport } = yield* withWait(wait)
+      sendAll(frozen, 1, 2)
+      const connecting = yield* Effect.forkChild(Effect.flip(transport.connect(frozen)))
+      yield* TestClock.adjust("5100 millis")
+      assert.strictEqual(interruptions, 1)
+      assert.include((yield* Fiber.join(connecting)).message, "has not returned within 5 s")
+
+      yield* TestClock.adjust("1 minute")
+      sendAll(frozen, 3)
+      yield* TestClock.adjust("1 second")
+      assert.notInclude(calls, "frozen:1 2")
+      assert.include(calls, "frozen:1 3")
+    }))
+
+  it.effect("keeps no backlog for a peer whose dials fail slowly", () =>
+    Effect.gen(function*() {
+      const { calls, sendAll } = yield* withWait(Effect.delay(Effect.fail("no route"), "3 seconds"))
+      sendAll(frozen, 1, 2, 3, 4)
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(calls, ["frozen:1 1", "frozen:1 2"])
+    }))
+
+  it.effect.each([Effect.fail("refused"), Effect.die("broken"), Effect.interrupt])(
+    "sends the next message after `send` has failed, died or interrupted itself: %#",
+    Effect.fnUntraced(function*(failure) {
+      const { calls, sendAll } = yield* withWait(failure)
+      sendAll(frozen, 1, 2)
+      yield* TestClock.adjust("1 second")
+      assert.deepStrictEqual(calls, ["frozen:1 1", "frozen:1 2"])
+    })
+  )
+
+  it.effect("still sends to other peers after a stuck peer has filled the buffer", () =>
+    Effect.gen(function*() {
+      const { calls, sendAll, transport } = yield* withWait(Effect.never)
+      const large = new Uint8Array(256 * 1024)
+      for (let count = 0; count < 300; count++) transport.send(frozen, large)
+      assert.include((yield* Effect.flip(transport.connect(frozen))).message, "too many messages")
+      sendAll(healthy, 9)
+      yield* TestClock.adjust("1 second")
+      assert.include(calls, "healthy:1 9")
     }))
 })

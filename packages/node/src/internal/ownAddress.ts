@@ -91,18 +91,31 @@ const towardsDatabase = Effect.fnUntraced(function*(database: Database | undefin
   return ip === undefined ? undefined : { ip, reason: "it has the route to the database" } satisfies Choice
 })
 
+/** Lists the name server if it has a private address, because it then probably is in the network of the other nodes. */
+const privateNameServer = () => getServers().slice(0, 1).map(hostOf).filter(Routes.isPrivate)
+
 /** Chooses among the addresses of this machine without the help of a seed. */
 const guess = Effect.fnUntraced(function*(candidates: ReadonlyArray<string>, { database, leaseStore }: Given) {
   const [first, ...others] = candidates
   if (first === undefined) return undefined
   if (others.length === 0) return { ip: first, reason: "no other address of this machine is suitable" }
   const isUsable: Filter = (ip) => candidates.includes(ip)
-  // If the name server has a private address, it probably is in the same network as the other nodes.
-  const nameServer = getServers().slice(0, 1).map(hostOf).filter(Routes.isPrivate)
   return (leaseStore === "sql" ? yield* towardsDatabase(database, isUsable) : undefined)
-    ?? (yield* firstRoute(nameServer, isUsable, (server) => `it has the route to the name server ${server}`))
+    ?? (yield* firstRoute(privateNameServer(), isUsable, (server) => `it has the route to the name server ${server}`))
     ?? (yield* firstRoute(documentationAddresses, isUsable, () => "it has the default route"))
     ?? { ip: first, reason: "it is the first address of this machine" }
+})
+
+/**
+ * Returns the addresses from which this machine reaches its name server and its default gateways. They stand in for the
+ * list of its interfaces, if a sandbox hides that list.
+ */
+const addressesWithRoutes = Effect.fnUntraced(function*(canBind: Filter) {
+  const sources = yield* Effect.forEach([...privateNameServer(), ...documentationAddresses], Routes.sourceFor)
+  return [...new Set(sources)]
+    .filter((ip) => ip !== undefined)
+    .filter((ip) => canBind(ip) && !Routes.isLoopback(ip) && !Routes.isLinkLocal(ip))
+    .map((ip) => ({ ip, isInternal: false }))
 })
 
 const awaitRouteToSeeds = Effect.fnUntraced(function*(given: Given, canBind: Filter) {
@@ -138,7 +151,8 @@ export const choose = Effect.fnUntraced(function*(given: Given) {
 
   const canBind: Filter = (ip) => bound !== "0.0.0.0" || isIPv4(ip)
   const { expectsRemote, needsIpv6, own, route, unknown } = yield* awaitRouteToSeeds(given, canBind)
-  const suitable = own.filter(({ ip }) => !needsIpv6 || !canBind("::1") || isIPv6(ip))
+  const known = own.length > 0 ? own : yield* addressesWithRoutes(canBind)
+  const suitable = known.filter(({ ip }) => !needsIpv6 || !canBind("::1") || isIPv6(ip))
   const external = suitable.filter(({ isInternal }) => !isInternal)
   const candidates = (external.length > 0 ? external : suitable).map(({ ip }) => ip).sort(Routes.byFamily)
   const choice = route ?? (yield* guess(candidates, given))

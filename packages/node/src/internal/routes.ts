@@ -31,12 +31,21 @@ export const isPrivate = (ip: string): boolean => /^(10\.|172\.(1[6-9]|2\d|3[01]
 /** Sorts IPv4 before IPv6. */
 export const byFamily = (a: string, b: string): number => isIP(a) - isIP(b)
 
+/** Lists the interfaces of this machine. Returns `None` in a sandbox such as systemd's `RestrictAddressFamilies`. */
+const listInterfaces = Option.liftThrowable(() => Object.entries(Os.networkInterfaces()))
+
+/** Returns true if this machine can list its interfaces, and none of them has this address. */
+export const isForeign = (ip: string): boolean =>
+  Option.exists(
+    listInterfaces(),
+    (interfaces) => interfaces.flatMap(([, addresses = []]) => addresses).every(({ address }) => address !== ip)
+  )
+
 /**
  * Returns the addresses of this machine, except loopback and link-local IPv6 addresses. The list is empty in a sandbox
  * that forbids listing the interfaces.
  */
-export const ownAddresses = Effect.try(() => Object.entries(Os.networkInterfaces())).pipe(
-  Effect.orElseSucceed(() => []),
+export const ownAddresses = Effect.sync(() => Option.getOrElse(listInterfaces(), () => [])).pipe(
   Effect.map((interfaces) =>
     interfaces.flatMap(([name, addresses = []]) =>
       addresses.filter(({ address }) => !isLoopback(address) && !(isIPv6(address) && isLinkLocal(address))).map((

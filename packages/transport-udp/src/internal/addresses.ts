@@ -126,6 +126,8 @@ export interface Reach {
 export interface Route {
   /** The socket address for connections. */
   readonly inet: NetAddress.InetAddress
+  /** The address from which connections come, as Node.js writes it. Without it, the system chooses one. */
+  readonly localAddress: string | undefined
   /** The socket address for datagrams, in the address family of the UDP socket. */
   readonly datagram: NetAddress.InetAddress
 }
@@ -135,6 +137,16 @@ export interface Route {
  * sending a datagram.
  */
 const maxRoutes = 8192
+
+/**
+ * Returns the address from which a transport that is bound to `local` connects to `peer`. This is the bound address,
+ * from which the datagrams come too, because a firewall may admit only the addresses of the members.
+ */
+const localAddressFor = (local: NetAddress.InetAddress, peer: NetAddress.InetAddress): string | undefined => {
+  // The system refuses a connection from a loopback address to another machine, with `EINVAL`.
+  const leavesLoopback = NetAddress.isLoopback(local.address) && !NetAddress.isLoopback(peer.address)
+  return NetAddress.isUnspecified(local.address) || leavesLoopback ? undefined : toNativeHost(local)
+}
 
 /** Makes the {@link Reach} of a transport that is bound to `local`. */
 export const makeReach = (local: NetAddress.InetAddress, names: Names): Reach => {
@@ -153,6 +165,7 @@ export const makeReach = (local: NetAddress.InetAddress, names: Names): Reach =>
     const mapped = dual && NetAddress.isInetAddressV4(inet)
     return Result.succeed({
       inet,
+      localAddress: localAddressFor(local, inet),
       datagram: mapped ? NetAddress.inetAddressUnsafe(NetAddress.toIpv4Mapped(inet.address), inet.port) : inet
     })
   }

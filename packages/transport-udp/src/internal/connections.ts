@@ -99,11 +99,11 @@ export const make = Effect.fnUntraced(function*(options: {
   // connecting
   // ---------------------------------------------------------------------------
 
-  const dial = (to: Address, { inet }: addresses.Route) =>
+  const dial = (to: Address, { inet, localAddress }: addresses.Route) =>
     Effect.callback<TcpConnection, TransportError<NotConnected>>((resume) => {
       if (shutdown.begun()) return resume(Effect.fail(errors.closed()))
       const host = addresses.toNativeHost(inet)
-      const socket = Net.connect({ host, port: inet.port, noDelay: true, allowHalfOpen: true })
+      const socket = Net.connect({ host, port: inet.port, localAddress, noDelay: true, allowHalfOpen: true })
       const tcp = track(socket)
       const fail = (cause: unknown) =>
         resume(Effect.fail(shutdown.begun() ? errors.closed() : errors.connectFailure(to, cause)))

@@ -117,3 +117,14 @@ describe("route", () => {
     }
   })
 })
+
+it.each([
+  { bound: "10.0.0.1", peer: "10.0.0.2:1", source: "10.0.0.1" },
+  { bound: "fd00::1", peer: "[fd00::2]:1", source: "fd00::1" },
+  { bound: "127.0.0.2", peer: "127.0.0.1:1", source: "127.0.0.2" },
+  { bound: "127.0.0.1", peer: "10.0.0.2:1", source: "any address" },
+  { bound: "::", peer: "10.0.0.2:1", source: "any address" }
+])("a transport that is bound to $bound connects to $peer from $source", ({ bound, peer, source }) => {
+  const { localAddress = "any address" } = Result.getOrThrow(reach(bound).route(Address.fromStringUnsafe(peer)))
+  assert.strictEqual(localAddress, source)
+})

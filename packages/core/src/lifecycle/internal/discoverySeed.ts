@@ -26,6 +26,9 @@ import { CurrentReadyNodes, ReadyNodes } from "./readyNodes.ts"
 /** Time that a name service has for one name, in milliseconds. */
 const nameTimeout = 3000
 
+/** Maximum number of invalid items of one lookup that get a warning. */
+const maxWarnings = 8
+
 const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: string) {
   const transport = yield* Transport
   const warn = yield* makeWarn({ address: transport.address })
@@ -35,19 +38,34 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: 
   const registration = yield* discovery.register(transport.address, self)
   if (registration.readyNodes !== undefined) yield* readyNodes.watch(registration.readyNodes)
 
-  const resolve = (seed: string): Effect.Effect<ReadonlyArray<Address>, InvalidSeed> => {
-    const address = Option.getOrUndefined(fromStringOption(seed))
-    if (address === undefined) return Effect.fail(new InvalidSeed({ seed }))
+  const resolve = (address: Address): Effect.Effect<ReadonlyArray<Address>> => {
     if (isNumeric(address)) return Effect.succeed([address])
     // If the lookup fails, keep the host name in the list, where it counts as an unreachable node. Dropping the name
     // could leave the list empty, and this node would then start a new cluster.
     return transport.resolve(address).pipe(Effect.timeout(nameTimeout), Effect.orElseSucceed(() => [address]))
   }
 
+  /**
+   * Returns the addresses of the listed items. Skips an invalid item, such as `":7946"` for an instance that has no
+   * address yet. But fails if no other node is left, because this node would otherwise start a second cluster.
+   */
+  const resolveAll = Effect.fnUntraced(function*(listed: ReadonlyArray<string>) {
+    // The API of a platform can return `null` for a missing address, whatever its types say.
+    const items = yield* Random.shuffle(new Set(listed.map(String)))
+    const valid = Array.getSomes(items.map(fromStringOption))
+    const invalid = items.filter((item) => Option.isNone(fromStringOption(item))).sort()
+    const found = (yield* Effect.forEach(valid.slice(0, maxAddresses), resolve, { concurrency: 16 })).flat()
+
+    const hasOtherNode = found.some((address) => address !== transport.address)
+    if (invalid.length > 0 && !hasOtherNode) return yield* new InvalidSeed({ seed: invalid[0]! })
+    for (const seed of invalid.slice(0, maxWarnings)) {
+      warn(`item ${seed}`, `this node skips an item of its discovery, because ${new InvalidSeed({ seed }).message}`)
+    }
+    return Array.prepend(found, transport.address)
+  })
+
   const discover = registration.lookup.pipe(
-    Effect.flatMap((seeds) => Random.shuffle(new Set(seeds))),
-    Effect.flatMap((seeds) => Effect.forEach(seeds.slice(0, maxAddresses), resolve, { concurrency: 16 })),
-    Effect.map((found) => Array.prepend(found.flat(), transport.address)),
+    Effect.flatMap(resolveAll),
     Effect.catchCause((failure) => {
       reportDefect("the discovery", failure)
       const cause = Cause.squash(failure)

@@ -24,7 +24,7 @@ export const checkProtection = Effect.fnUntraced(function*(options: {
   readonly isFromConfig: boolean
 }) {
   const transport = yield* Transport
-  const { address, protection } = transport
+  const { address, isChannel, protection } = transport
   if (protection !== undefined) return
   const environment = ConfigProvider.fromEnv()
   for (const variable of keyVariables) {
@@ -36,7 +36,9 @@ export const checkProtection = Effect.fnUntraced(function*(options: {
     )
   }
   if (options.insecure) return
-  if (reachOf(transport) === "network") return yield* fail(new Unprotected({ address }))
+  // List the safe values, so that a misspelled `reach` in a program without type checks does not open the node.
+  const isOutOfReach = ["private", "loopback"].includes(reachOf(transport))
+  if (!isOutOfReach) return yield* fail(new Unprotected({ address, isChannel }))
   if (options.isFromConfig && !isLoopback(address)) {
     yield* Effect.logWarning("the configuration of this node has no cluster key. Set `keys`, or set `insecure`")
   }

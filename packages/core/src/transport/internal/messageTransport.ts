@@ -12,14 +12,10 @@
  *   close    <->    close, or reset to discard the unsent bytes
  * ```
  */
-import type * as Cause from "effect/Cause"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as Fiber from "effect/Fiber"
 import * as FiberSet from "effect/FiberSet"
-import { constVoid } from "effect/Function"
-import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
@@ -29,18 +25,13 @@ import { Closed, Refused, TooLarge, TransportError, Unreachable } from "../error
 import type { DatagramReceiver, MessageChannel, Transport } from "../Transport.ts"
 import { Exclusive } from "./exclusive.ts"
 import { decode, encode, kinds, MessageConnection } from "./messageConnection.ts"
-
-/** Maximum memory of the queued outgoing messages, in bytes. Above this limit, sending a message fails. */
-const maxWaiting = 64 * 1024 * 1024
+import * as SendQueues from "./sendQueues.ts"
 
 /** The transport refuses connections from peers while it has this number of connections. */
 const maxConnections = 4096
 
 /** The time that the peer gets to read the last bytes of a closed connection. The connection is then reset. */
 const lingerTimeout = "5 seconds"
-
-/** The time that the channel gets to send the last messages of a closed transport. */
-const flushTimeout = "1 second"
 
 interface Entry {
   readonly key: string
@@ -51,31 +42,8 @@ interface Entry {
 
 const closed = Effect.suspend(() => new TransportError({ reason: new Closed({}) }))
 
-/** Estimates the memory of a waiting message, in bytes. */
-const estimateMemory = (message: Uint8Array): number => message.length + 256
-
-/** Returns a function that queues a message. One fiber passes the messages to the channel, in order. */
-const makeSendQueue = Effect.fnUntraced(function*<E>(send: MessageChannel<E>["send"]) {
-  const queue = yield* Queue.unbounded<readonly [Address, Uint8Array, (cause: unknown) => void], Cause.Done>()
-  let waiting = 0
-  const sending = yield* Effect.forkScoped(Stream.runForEach(Stream.fromQueue(queue), ([to, message, onFailure]) => {
-    waiting -= estimateMemory(message)
-    const fail = (cause: unknown) => Effect.sync(() => onFailure(cause))
-    return Effect.suspend(() => send(to, message)).pipe(Effect.catch(fail), Effect.catchDefect(fail))
-  }))
-  yield* Effect.addFinalizer(() =>
-    Effect.andThen(Queue.end(queue), Effect.timeoutOption(Fiber.await(sending), flushTimeout))
-  )
-  return (to: Address, message: Uint8Array, onFailure: (cause: unknown) => void = constVoid): void => {
-    if (waiting >= maxWaiting) return onFailure("too many messages wait for the channel")
-    waiting += estimateMemory(message)
-    Queue.offerUnsafe(queue, [to, message, onFailure])
-  }
-})
-
-export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChannel<E>>) {
-  const { address, maxDatagramSize } = channel
-  const post = yield* makeSendQueue(channel.send)
+export const make = Effect.fnUntraced(function*<E>(channel: MessageChannel<E>, maxDatagramSize: number) {
+  const post = yield* SendQueues.make(channel.send)
   const runLingering = yield* FiberSet.makeRuntime()
   const handlers = yield* Scope.fork(yield* Effect.scope)
   const receiver = new Exclusive<DatagramReceiver, TransportError<Closed>>(closed)
@@ -91,7 +59,11 @@ export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChan
   const add = (peer: Address, id: bigint, isOpener: boolean): Entry => {
     const connection = new MessageConnection((kind, fields) =>
       post(peer, encode(kind, { ...fields, id, isFromOpener: isOpener }), (cause) => {
-        entry.problem ??= new Unreachable({ address: peer, cause })
+        // Wrap a text, because `Unreachable` shows only the message of an `Error`.
+        entry.problem ??= new Unreachable({
+          address: peer,
+          cause: typeof cause === "string" ? new Error(cause) : cause
+        })
         connection.end.abort()
       })
     )
@@ -142,8 +114,9 @@ export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChan
   )
 
   const transport: Transport["Service"] = {
-    address,
-    reach: "private",
+    address: channel.address,
+    reach: channel.reach,
+    isChannel: true,
     maxDatagramSize,
     resolve: (address) => Effect.succeed([address]),
 

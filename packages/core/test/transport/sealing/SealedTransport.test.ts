@@ -1,7 +1,7 @@
 import { MemoryTransport, SealedTransport, Transport } from "@effect-gossip/core"
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { assert, describe, it } from "@effect/vitest"
-import { ConfigProvider, Effect, Layer, Logger, Redacted } from "effect"
+import { ConfigProvider, Context, Effect, Layer, Logger, Redacted } from "effect"
 import { addressOf, newKey, oldKey } from "./sealing.ts"
 
 const keys = Redacted.make(oldKey)
@@ -17,6 +17,10 @@ TransportSuite.suite("SealedTransport after its first 30 s", {
   stranger: ({ index }) => MemoryTransport.layer({ address: addressOf(index) }),
   shared: MemoryTransport.layerNetwork,
   unreachable: addressOf(250),
+  unresponsive: Layer.build(MemoryTransport.layer({ address: addressOf(200) })).pipe(
+    Effect.flatMap((context) => Context.get(context, Transport.Transport).accept(() => Effect.never)),
+    Effect.as(addressOf(200))
+  ),
   time: "VirtualTime"
 })
 

@@ -45,6 +45,9 @@ export const parseHost = (text: string): string | undefined => {
   return address._tag === "None" || ipOf(address.value) !== undefined ? undefined : Address.parts(address.value).host
 }
 
+/** The simulated DNS has no search domains, so `gossip.local.` and `gossip.local` are the same name. */
+const withoutFinalDot = (host: string): string => host.replace(/\.$/, "")
+
 export class NameService {
   private readonly hosts = new Map<string, HostAddresses>()
   private readonly settings = new Set<Setting>()
@@ -57,7 +60,7 @@ export class NameService {
   }
 
   set(host: string, addresses: HostAddresses): void {
-    this.hosts.set(host, addresses)
+    this.hosts.set(withoutFinalDot(host), addresses)
   }
 
   add(setting: Setting): void {
@@ -105,7 +108,7 @@ export class NameService {
   }
 
   private addressesOf(host: string, from: Address.Address): ReadonlyArray<Address.Address> {
-    const addresses = this.hosts.get(host) ?? []
+    const addresses = this.hosts.get(withoutFinalDot(host)) ?? []
     return typeof addresses === "function" ? addresses(from) : addresses
   }
 

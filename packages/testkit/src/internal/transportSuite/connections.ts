@@ -8,13 +8,15 @@ import * as Option from "effect/Option"
 import * as References from "effect/References"
 import { closable, connectedPair, echo, endOf, handlerOf, roundTrip } from "./ends.ts"
 import type { Register } from "./fixture.ts"
-import { bytes, pattern, reasonOf, within } from "./helpers.ts"
+import { bytes, pattern, reasonOf } from "./helpers.ts"
 import type { Peer } from "./peer.ts"
+import { waitFor } from "./waits.ts"
 
 /** Asserts that the peer refuses a connection, or closes it without a response. */
 const assertRefused = (from: Peer, to: Peer) =>
   Effect.map(Effect.orDie(Effect.flip(roundTrip(from, to.address, bytes(1)))), (error) => {
-    assert.include(["Refused", "SocketCloseError"], error._tag === "TimeoutError" ? error._tag : error.reason._tag)
+    if (error._tag === "TimeoutError") throw error
+    assert.include(["Refused", "SocketCloseError"], error.reason._tag)
   })
 
 export const connections = (test: Register): void => {
@@ -34,16 +36,16 @@ export const connections = (test: Register): void => {
       yield* a.accept(echo)
       yield* b.accept(echo)
       const both = Effect.forEach([a.connect(b.address), b.connect(a.address)], Effect.flatMap(endOf))
-      const ends = (yield* within(Effect.replicateEffect(both, 5))).flat()
-      yield* Effect.forEach(ends, (end, index) => end.write(pattern(100, index)))
-      const responses = yield* within(Effect.forEach(ends, (end) => end.read(100)))
+      const ends = (yield* waitFor("connection", Effect.replicateEffect(both, 5))).flat()
+      yield* waitFor("write", Effect.forEach(ends, (end, index) => end.write(pattern(100, index))))
+      const responses = yield* waitFor("bytes", Effect.forEach(ends, (end) => end.read(100)))
       assert.deepStrictEqual(responses, ends.map((_, index) => pattern(100, index)))
     }))
 
   test("a connection to an unused address fails with Unreachable", ({ open, unreachable }) =>
     Effect.gen(function*() {
       const a = yield* open()
-      assert.strictEqual((yield* reasonOf(a.connect(unreachable)))._tag, "Unreachable")
+      assert.strictEqual((yield* reasonOf("unreachable", a.connect(unreachable)))._tag, "Unreachable")
     }))
 
   test("a transport refuses connections while it has no handler", ({ open }) =>
@@ -82,7 +84,7 @@ export const connections = (test: Register): void => {
       assert.deepStrictEqual(yield* roundTrip(a, b.address, bytes(0)), bytes(1))
       assert.isUndefined(second.pollUnsafe())
       yield* closeFirst
-      yield* within(Fiber.join(second))
+      yield* waitFor("turn", Fiber.join(second))
       assert.deepStrictEqual(yield* roundTrip(a, b.address, bytes(0)), bytes(2))
     }))
 
@@ -98,7 +100,7 @@ export const connections = (test: Register): void => {
     Effect.gen(function*() {
       const a = yield* open()
       yield* a.accept(echo)
-      const [end, close] = yield* closable(endOf(yield* within(a.connect(a.address))))
+      const [end, close] = yield* closable(endOf(yield* waitFor("connection", a.connect(a.address))))
       const reading = yield* Effect.forkChild(end.readToEnd, { startImmediately: true })
       yield* close
       assert.strictEqual((yield* Fiber.join(reading)).code, 1000)

@@ -11,7 +11,8 @@ import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import type { Register } from "./fixture.ts"
-import { bytes, numbers, pattern, reasonOf, take, within } from "./helpers.ts"
+import { bytes, numbers, pattern, reasonOf, take } from "./helpers.ts"
+import { close, waitFor } from "./waits.ts"
 
 export const datagrams = (test: Register): void => {
   test("a datagram arrives with all its bytes", ({ open }) =>
@@ -74,7 +75,7 @@ export const datagrams = (test: Register): void => {
       const a = yield* open({ maxDatagramSize: 100 })
       const b = yield* open()
       const receiver = yield* b.datagrams
-      const reason = yield* reasonOf(a.send(b.address, new Uint8Array(101)))
+      const reason = yield* reasonOf("tooLarge", a.send(b.address, new Uint8Array(101)))
       assert.deepInclude(reason, { _tag: "TooLarge", size: 101, limit: 100 })
       yield* settle
       yield* a.send(b.address, bytes(1))
@@ -105,7 +106,7 @@ export const datagrams = (test: Register): void => {
       const receiver = yield* b.datagrams
       for (let i = 0; i < 3; i++) yield* a.send(b.address, bytes(i))
       yield* settle
-      assert.strictEqual((yield* within(receiver.pull)).length, 3)
+      assert.strictEqual((yield* waitFor("datagram", receiver.pull)).length, 3)
     }))
 
   test("of a view into a larger buffer, only its own bytes are sent", ({ open }) =>
@@ -168,10 +169,10 @@ export const datagrams = (test: Register): void => {
       assert.deepStrictEqual(numbers(packet.payload), [1])
       yield* settle
       assert.isFalse(yield* Deferred.isDone(opened))
-      yield* Scope.close(scope, Exit.void)
-      yield* within(Deferred.await(opened))
+      yield* close(scope)
+      yield* waitFor("turn", Deferred.await(opened))
       yield* a.send(b.address, bytes(2))
-      const [next] = yield* within(Fiber.join(second))
+      const [next] = yield* waitFor("datagram", Fiber.join(second))
       assert.deepStrictEqual(numbers(next.payload), [2])
     }))
 
@@ -182,7 +183,7 @@ export const datagrams = (test: Register): void => {
       const receiver = yield* b.datagrams
       for (let i = 0; i < 3; i++) {
         // the network may or may not report the error
-        const exit = yield* Effect.exit(reasonOf(a.send(unreachable, bytes(1))))
+        const exit = yield* Effect.exit(reasonOf("unreachable", a.send(unreachable, bytes(1))))
         if (Exit.isSuccess(exit)) assert.strictEqual(exit.value._tag, "Unreachable")
         yield* settle
       }

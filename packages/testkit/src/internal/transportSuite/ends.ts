@@ -4,11 +4,10 @@ import type { Connection, Handler, Transport } from "@effect-gossip/core/transpo
 import * as Bytes from "effect/Bytes"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import * as Socket from "effect/socket/Socket"
 import type { Fixture } from "./fixture.ts"
-import { within } from "./helpers.ts"
+import { close, orDieAfter, waitFor } from "./waits.ts"
 
 /** One end of a connection. */
 export interface End extends Socket.Writer {
@@ -23,7 +22,7 @@ export const codeOf = <A>(effect: Effect.Effect<A, Socket.SocketError>): Effect.
   Effect.matchEffect(effect, {
     onFailure: ({ reason }) => reason._tag === "SocketCloseError" ? Effect.succeed(reason.code) : Effect.die(reason),
     onSuccess: () => Effect.die(new Error("expected a SocketCloseError, but the operation has succeeded"))
-  }).pipe(within, Effect.orDie)
+  }).pipe((code) => waitFor("end", code), Effect.orDie)
 
 /** Acquires the reader and the writer of a connection. */
 export const endOf = Effect.fnUntraced(function*(connection: Connection) {
@@ -65,14 +64,22 @@ export const roundTrip = Effect.fnUntraced(
     return response
   },
   Effect.scoped,
-  within
+  (response) => waitFor("echo", response)
 )
 
 /** Runs an effect in its own scope. Returns its result, and an effect that closes this scope. */
 export const closable = Effect.fnUntraced(function*<A, E>(effect: Effect.Effect<A, E, Scope.Scope>) {
   const scope = yield* Scope.fork(yield* Effect.scope)
-  return [yield* Scope.provide(effect, scope), within(Scope.close(scope, Exit.void))] as const
+  return [yield* Scope.provide(effect, scope), close(scope)] as const
 })
+
+/** Like {@link endOf}, but a write has a time limit. The limit is long, because some tests block a write on purpose. */
+const limitedEndOf = (connection: Connection) =>
+  Effect.map(waitFor("connection", endOf(connection)), (end): End => ({
+    ...end,
+    write: (chunk) => orDieAfter("write", end.write(chunk), 20),
+    writeAll: (chunks) => orDieAfter("write", end.writeAll(chunks), 20)
+  }))
 
 /**
  * Connects two new transports, and returns both ends. Each end has the effects `release` and `closeTransport`. At the
@@ -93,17 +100,17 @@ export const connectedPair = Effect.fnUntraced(function*({ open }: Fixture) {
       )
     )
   )
-  const [outgoing, release] = yield* closable(within(a.connect(b.address)))
-  const client = { ...yield* endOf(outgoing), connection: outgoing, release, closeTransport: closeA }
+  const [outgoing, release] = yield* closable(waitFor("connection", a.connect(b.address)))
+  const client = { ...yield* limitedEndOf(outgoing), connection: outgoing, release, closeTransport: closeA }
   // Send one byte, because a transport is allowed to delay the call of the handler until the first byte arrives.
   yield* client.write(new Uint8Array(1))
-  const [from, incoming] = yield* within(Deferred.await(accepted))
+  const [from, incoming] = yield* waitFor("handlerStart", Deferred.await(accepted))
   const server = {
-    ...yield* endOf(incoming),
+    ...yield* limitedEndOf(incoming),
     connection: incoming,
-    release: Effect.andThen(Deferred.succeed(released, undefined), within(Deferred.await(handlerEnded))),
+    release: Effect.andThen(Deferred.succeed(released, undefined), waitFor("handlerEnd", Deferred.await(handlerEnded))),
     closeTransport: closeB
   }
-  yield* within(server.read(1))
+  yield* waitFor("bytes", server.read(1))
   return { client, server, from, handlerEnded, stopAccepting }
 })

@@ -27,6 +27,8 @@ export interface Fixture {
   ) => Effect.Effect<Peer, TransportError | GossipError, Scope.Scope>
   /** Opens a transport that connects without the handshake of the transport under test. */
   readonly openStranger: Effect.Effect<Peer, TransportError | GossipError, Scope.Scope> | undefined
+  /** Starts a peer that never answers, and returns its address. */
+  readonly openUnresponsive: Effect.Effect<Address, never, Scope.Scope>
   readonly unreachable: Address
   /** Waits until no message is in transit. */
   readonly settle: Effect.Effect<void>

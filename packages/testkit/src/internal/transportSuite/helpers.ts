@@ -1,5 +1,5 @@
 /**
- * Helpers for the tests of `TransportSuite`: test data, expected errors and time limits.
+ * Helpers for the tests of `TransportSuite`: test data and expected errors.
  */
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { Packet } from "@effect-gossip/core/transport/MemoryTransport"
@@ -7,6 +7,7 @@ import type { TransportError } from "@effect-gossip/core/transport/Transport"
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import type { Receiver } from "./peer.ts"
+import { dutyOf, type Wait, waitFor } from "./waits.ts"
 
 /** Returns pseudo-random bytes. */
 export const pattern = (size: number, seed = 1): Uint8Array => {
@@ -27,16 +28,17 @@ export const numbers = (bytes: Uint8Array): ReadonlyArray<number> => Array.from(
 /** Waits for `count` packets. */
 export const take = Effect.fnUntraced(function*(receiver: Receiver, count: number) {
   const packets: Array<Packet> = []
-  while (packets.length < count) for (const packet of yield* within(receiver.pull)) packets.push(packet)
+  while (packets.length < count) for (const packet of yield* waitFor("datagram", receiver.pull)) packets.push(packet)
   return packets as unknown as NonEmptyReadonlyArray<Packet>
 })
 
 /** Runs an effect that must fail, and returns the `reason` of its error. */
-export const reasonOf = <A, R>(effect: Effect.Effect<A, TransportError | GossipError, R>) =>
-  Effect.matchEffect(effect, {
-    onFailure: (error) => Effect.succeed(error.reason),
-    onSuccess: () => Effect.die(new Error("expected a failure, but it succeeded"))
-  }).pipe(within)
-
-/** Adds a time limit. Every operation of a correct transport takes less than 4 s in these tests. */
-export const within = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.timeout(effect, "4 seconds")
+export const reasonOf = <A, R>(wait: Wait, effect: Effect.Effect<A, TransportError | GossipError, R>) =>
+  waitFor(
+    wait,
+    Effect.matchEffect(effect, {
+      onFailure: (error) => Effect.succeed(error.reason),
+      onSuccess: () =>
+        Effect.die(new Error(`The test expected a failure, but the operation succeeded. ${dutyOf(wait)}`))
+    })
+  )

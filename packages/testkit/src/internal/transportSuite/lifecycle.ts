@@ -5,13 +5,13 @@ import * as Address from "@effect-gossip/core/Address"
 import { assert } from "@effect/vitest"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import { connectedPair, echo, roundTrip } from "./ends.ts"
 import type { Register } from "./fixture.ts"
-import { bytes, numbers, reasonOf, take, within } from "./helpers.ts"
+import { bytes, numbers, reasonOf, take } from "./helpers.ts"
+import { close, waitFor } from "./waits.ts"
 
 export const lifecycle = (test: Register): void => {
   test("a transport has an address and a size limit", ({ open }) =>
@@ -28,14 +28,14 @@ export const lifecycle = (test: Register): void => {
     Effect.gen(function*() {
       const a = yield* open()
       const b = yield* open()
-      assert.deepStrictEqual(yield* within(a.resolve(b.address)), [b.address])
+      assert.deepStrictEqual(yield* waitFor("resolve", a.resolve(b.address)), [b.address])
     }))
 
   test("opening a used address fails and does not affect the other transport", ({ open }) =>
     Effect.gen(function*() {
       const a = yield* open()
       const b = yield* open()
-      const reason = yield* reasonOf(Effect.scoped(open({ address: b.address })))
+      const reason = yield* reasonOf("addressInUse", Effect.scoped(open({ address: b.address })))
       assert.strictEqual(reason._tag, "AddressInUse")
       yield* b.accept(echo)
       const receiver = yield* b.datagrams
@@ -52,7 +52,7 @@ export const lifecycle = (test: Register): void => {
       const first = yield* Scope.provide(open(), scope)
       yield* first.accept(echo).pipe(Scope.provide(scope))
       yield* roundTrip(a, first.address, bytes(0))
-      yield* within(Scope.close(scope, Exit.void))
+      yield* close(scope)
       const second = yield* open({ address: first.address })
       assert.strictEqual(second.address, first.address)
       const receiver = yield* second.datagrams
@@ -70,8 +70,8 @@ export const lifecycle = (test: Register): void => {
       const b = yield* Scope.provide(open(), scope)
       yield* b.accept(echo)
       yield* roundTrip(a, b.address, bytes(0))
-      yield* within(Scope.close(scope, Exit.void))
-      assert.strictEqual((yield* reasonOf(a.connect(b.address)))._tag, "Unreachable")
+      yield* close(scope)
+      assert.strictEqual((yield* reasonOf("unreachable", a.connect(b.address)))._tag, "Unreachable")
     }))
 
   test("operations of a closed transport fail with Closed", ({ open }) =>
@@ -79,11 +79,11 @@ export const lifecycle = (test: Register): void => {
       const a = yield* open()
       const scope = yield* Scope.make()
       const b = yield* Scope.provide(open(), scope)
-      yield* within(Scope.close(scope, Exit.void))
-      assert.strictEqual((yield* reasonOf(b.send(a.address, bytes(1))))._tag, "Closed")
-      assert.strictEqual((yield* reasonOf(b.connect(a.address)))._tag, "Closed")
-      assert.strictEqual((yield* reasonOf(b.datagrams))._tag, "Closed")
-      assert.strictEqual((yield* reasonOf(b.accept(echo)))._tag, "Closed")
+      yield* close(scope)
+      assert.strictEqual((yield* reasonOf("closed", b.send(a.address, bytes(1))))._tag, "Closed")
+      assert.strictEqual((yield* reasonOf("closed", b.connect(a.address)))._tag, "Closed")
+      assert.strictEqual((yield* reasonOf("closed", b.datagrams))._tag, "Closed")
+      assert.strictEqual((yield* reasonOf("closed", b.accept(echo)))._tag, "Closed")
     }))
 
   test("closing a transport ends all waiting operations", ({ open, settle }) =>
@@ -93,12 +93,12 @@ export const lifecycle = (test: Register): void => {
       yield* b.datagrams
       yield* b.accept(echo)
       const waiting = [
-        yield* Effect.forkChild(reasonOf(Effect.scoped(b.datagrams))),
-        yield* Effect.forkChild(reasonOf(Effect.scoped(b.accept(echo))))
+        yield* Effect.forkChild(reasonOf("closed", Effect.scoped(b.datagrams))),
+        yield* Effect.forkChild(reasonOf("closed", Effect.scoped(b.accept(echo))))
       ]
       yield* settle
-      yield* within(Scope.close(scope, Exit.void))
-      const reasons = yield* within(Fiber.joinAll(waiting))
+      yield* close(scope)
+      const reasons = yield* waitFor("closed", Fiber.joinAll(waiting))
       assert.deepStrictEqual(reasons.map((reason) => reason._tag), ["Closed", "Closed"])
     }))
 
@@ -106,6 +106,6 @@ export const lifecycle = (test: Register): void => {
     Effect.gen(function*() {
       const { handlerEnded, server } = yield* connectedPair(fixture)
       yield* server.closeTransport
-      yield* within(Deferred.await(handlerEnded))
+      yield* waitFor("handlerEnd", Deferred.await(handlerEnded))
     }))
 }

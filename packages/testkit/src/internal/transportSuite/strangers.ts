@@ -6,6 +6,7 @@ import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { echo, roundTrip } from "./ends.ts"
 import type { Register } from "./fixture.ts"
+import { waitFor } from "./waits.ts"
 
 /** The maximum number of unfinished handshakes that a transport may keep. */
 const limit = 256
@@ -22,9 +23,9 @@ export const strangers = (register: Register): void =>
       assert(openStranger !== undefined, "a transport with `protection` needs the option `stranger` of the suite")
       yield* server.accept(echo)
       const stranger = yield* openStranger
-      const before = yield* member.connect(server.address)
+      const before = yield* waitFor("connection", member.connect(server.address))
       const [{ pull }, { write }] = [yield* before.reader, yield* before.writer]
-      const ping = Effect.andThen(write(Uint8Array.of(1)), pull)
+      const ping = waitFor("bytes", Effect.andThen(write(Uint8Array.of(1)), pull))
       yield* ping
 
       let closed = 0

@@ -6,7 +6,8 @@ import * as Fiber from "effect/Fiber"
 import { CloseEvent } from "effect/socket/Socket"
 import { codeOf, connectedPair, type End } from "./ends.ts"
 import type { Fixture, Register } from "./fixture.ts"
-import { bytes, pattern, within } from "./helpers.ts"
+import { bytes, pattern } from "./helpers.ts"
+import { waitFor } from "./waits.ts"
 
 /** A transport must make a writer wait before this many bytes of one connection are unread. */
 const maxUnread = 64 * 1024 * 1024
@@ -36,7 +37,7 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       yield* end.write(bytes(0, 1, 2, 0).subarray(1, 3))
       yield* end.write(bytes())
       yield* end.writeAll([bytes(3), bytes(), "é", bytes(4)])
-      assert.deepStrictEqual(yield* within(peer.read(6)), bytes(1, 2, 3, 0xc3, 0xa9, 4))
+      assert.deepStrictEqual(yield* waitFor("bytes", peer.read(6)), bytes(1, 2, 3, 0xc3, 0xa9, 4))
     }))
 
   test("concurrent large writes arrive one after the other", (fixture) =>
@@ -46,7 +47,7 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       for (const half of [sent.subarray(0, 500_000), sent.subarray(500_000)]) {
         yield* Effect.forkChild(end.write(half), { startImmediately: true })
       }
-      assert.isTrue(Bytes.Equivalence(yield* within(peer.read(sent.length)), sent))
+      assert.isTrue(Bytes.Equivalence(yield* waitFor("bytes", peer.read(sent.length)), sent))
     }))
 
   test("an interrupted read loses no bytes", (fixture) =>
@@ -55,15 +56,15 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       yield* Fiber.interrupt(yield* Effect.forkChild(end.read(1), { startImmediately: true }))
       yield* peer.write(bytes(1))
       yield* fixture.settle
-      assert.deepStrictEqual(yield* within(end.read(1)), bytes(1))
+      assert.deepStrictEqual(yield* waitFor("bytes", end.read(1)), bytes(1))
     }))
 
   test("a write waits until the peer reads", (fixture) =>
     Effect.gen(function*() {
       const [end, peer] = yield* connect(fixture)
       const { size, writing } = yield* fill(end, fixture)
-      assert.strictEqual((yield* within(peer.read(size))).length, size)
-      yield* within(Fiber.join(writing))
+      assert.strictEqual((yield* waitFor("bytes", peer.read(size))).length, size)
+      yield* waitFor("write", Fiber.join(writing))
     }))
 
   for (const how of ["its scope", "a CloseEvent"]) {
@@ -97,7 +98,7 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       const { writing } = yield* fill(end, fixture)
       yield* end.release
       assert.strictEqual((yield* peer.readToEnd).code, 1000)
-      yield* within(Fiber.await(writing))
+      yield* waitFor("write", Fiber.await(writing))
     }))
 
   test("a reset fails reads and writes at both ends with the code 1006", (fixture) =>
@@ -115,7 +116,7 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
     Effect.gen(function*() {
       const [end, peer] = yield* connect(fixture)
       const { size, writing } = yield* fill(end, fixture)
-      yield* within(end.write(new CloseEvent(1006)))
+      yield* waitFor("write", end.write(new CloseEvent(1006)))
       assert.strictEqual(yield* codeOf(Fiber.join(writing)), 1006)
       yield* fixture.settle
       const received = yield* peer.readToEnd

@@ -1,0 +1,116 @@
+/**
+ * Passes the outgoing messages of `Transport.fromMessages` to the function `send` of its channel.
+ *
+ * `send` may wait, for example while it dials a machine without power. That wait must not delay the probes of other
+ * peers, because healthy nodes would then declare each other dead. So each peer has its own queue, and a fiber that
+ * sends the messages of that queue in order. Both exist only while the peer has unsent messages.
+ */
+import * as Cause from "effect/Cause"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as FiberSet from "effect/FiberSet"
+import { constVoid } from "effect/Function"
+import * as MutableList from "effect/MutableList"
+import type { Address } from "../../Address.ts"
+import { monotonicMillis } from "../../internal/monotonicTime.ts"
+import { within, withinAtStop } from "../../internal/timeLimits.ts"
+import type { MessageChannel } from "../Transport.ts"
+
+/** Maximum memory of all queues together, in bytes. */
+const maxMemory = 64 * 1024 * 1024
+
+/** Maximum number of peers with unsent messages. It limits the fibers that answer to invented addresses. */
+const maxQueues = 4096
+
+/** The time for one call of `send`, in milliseconds. */
+const sendTimeout = 5000
+
+/** The time that the channel gets to send the last messages of a closed transport, in milliseconds. */
+const flushTimeout = 1000
+
+const bufferFull = "too many messages wait for the channel"
+const timedOut = `the function send of the channel has not returned within ${sendTimeout / 1000} s`
+
+interface Outgoing {
+  readonly message: Uint8Array
+  readonly queuedAt: number
+  readonly onFailure: (cause: unknown) => void
+}
+
+interface PeerQueue {
+  readonly messages: MutableList.MutableList<Outgoing>
+  memory: number
+}
+
+/** Estimates the memory of a queued message, in bytes. */
+const estimateMemory = (message: Uint8Array): number => message.length + 256
+
+/** Returns a function that queues a message for a peer, and calls `onFailure` if the message cannot be sent. */
+export const make = Effect.fnUntraced(function*<E>(send: MessageChannel<E>["send"]) {
+  const clock = yield* Clock.Clock
+  const queues = new Map<Address, PeerQueue>()
+  let totalMemory = 0
+
+  const senders = yield* FiberSet.make<void, never>()
+  const runSender = yield* FiberSet.runtime(senders)()
+  yield* Effect.addFinalizer(() => withinAtStop(flushTimeout, FiberSet.awaitEmpty(senders)))
+
+  const addMemory = (queue: PeerQueue, bytes: number): void => {
+    queue.memory += bytes
+    totalMemory += bytes
+  }
+
+  const failAll = (queue: PeerQueue, cause: unknown): void => {
+    // Empty the queue first, because a connection that fails queues a reset.
+    const failed = MutableList.takeAll(queue.messages)
+    addMemory(queue, -queue.memory)
+    for (const { onFailure } of failed) onFailure(cause)
+  }
+
+  const sendOne = Effect.fnUntraced(function*(to: Address, queue: PeerQueue, outgoing: Outgoing) {
+    const exit = yield* within(sendTimeout, Effect.exit(Effect.suspend(() => send(to, outgoing.message))))
+    if (exit !== undefined && Exit.isSuccess(exit)) return
+    const cause = exit === undefined ? timedOut : Cause.squash(exit.cause)
+    // Slow failures count like a timeout. If each dial fails after 3 s, for example, 1,000 queued messages for a peer
+    // that is gone would otherwise stay for almost an hour.
+    const isStuck = exit === undefined || monotonicMillis(clock) - outgoing.queuedAt >= sendTimeout
+    if (isStuck) failAll(queue, cause)
+    outgoing.onFailure(cause)
+  })
+
+  const sendAll = Effect.fnUntraced(function*(to: Address, queue: PeerQueue) {
+    // Leave the call stack of the caller first, so that the code of the channel does not run in the loop of the node.
+    yield* Effect.yieldNow
+    while (true) {
+      const outgoing = MutableList.take(queue.messages)
+      if (outgoing === MutableList.Empty) break
+      addMemory(queue, -estimateMemory(outgoing.message))
+      yield* sendOne(to, queue, outgoing)
+    }
+    queues.delete(to)
+  })
+
+  /**
+   * Returns whether a message for this peer can be queued. If the memory is used up, the peer with the largest queue
+   * pays for it: that peer gets no further messages, and loses its queued ones as soon as another peer needs the room.
+   */
+  const makeRoomFor = (to: Address): boolean => {
+    if (queues.size >= maxQueues && !queues.has(to)) return false
+    if (totalMemory < maxMemory) return true
+    const largest = [...queues.values()].reduce((a, b) => b.memory > a.memory ? b : a)
+    if (largest === queues.get(to)) return false
+    failAll(largest, bufferFull)
+    return true
+  }
+
+  return (to: Address, message: Uint8Array, onFailure: Outgoing["onFailure"] = constVoid): void => {
+    if (!makeRoomFor(to)) return onFailure(bufferFull)
+    const queue = queues.get(to) ?? { messages: MutableList.make<Outgoing>(), memory: 0 }
+    MutableList.append(queue.messages, { message, queuedAt: monotonicMillis(clock), onFailure })
+    addMemory(queue, estimateMemory(message))
+    if (queues.has(to)) return
+    queues.set(to, queue)
+    runSender(sendAll(to, queue))
+  }
+})
