@@ -59,11 +59,7 @@ export const make = Effect.fnUntraced(function*<E>(channel: MessageChannel<E>, m
   const add = (peer: Address, id: bigint, isOpener: boolean): Entry => {
     const connection = new MessageConnection((kind, fields) =>
       post(peer, encode(kind, { ...fields, id, isFromOpener: isOpener }), (cause) => {
-        // Wrap a text, because `Unreachable` shows only the message of an `Error`.
-        entry.problem ??= new Unreachable({
-          address: peer,
-          cause: typeof cause === "string" ? new Error(cause) : cause
-        })
+        entry.problem ??= new Unreachable({ address: peer, cause })
         connection.end.abort()
       })
     )
