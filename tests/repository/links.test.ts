@@ -119,8 +119,9 @@ describe("the guarantees of the reference pages", () => {
     })
 
     it(`${page} names only tests that exist, by their titles`, () => {
+      // A suite, such as `entityStoreSuite.ts`, defines tests that several test files run.
       const exists = (title: string, file: string) =>
-        file.endsWith(".test.ts") && fs.readFileSync(path.join(folder, file), "utf8").includes(title)
+        /(\.test|Suite)\.ts$/.test(file) && fs.readFileSync(path.join(folder, file), "utf8").includes(title)
       const tests = Array.from(text.matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g))
       const missing = tests.filter(([, title = "", file = ""]) => !exists(title, file))
       assert.deepStrictEqual(missing.map(([line]) => line), [])

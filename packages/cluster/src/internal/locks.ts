@@ -5,6 +5,7 @@ import type { ShardId } from "effect/cluster/ShardId"
 import type { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
 
 /** The storages whose locks are leases. An application can also provide one of them with `storage: "byo"`. */
 export const leaseStorages = new WeakSet<RunnerStorage["Service"]>()
@@ -33,3 +34,14 @@ export const lockError = (text: string) => new PersistenceError({ cause: new Err
 export const HoldsLock = Context.Reference<(shard: ShardId) => boolean>("@effect-gossip/cluster/HoldsLock", {
   defaultValue: () => () => true
 })
+
+const lockCheckInterval = "50 millis"
+
+/**
+ * Waits until the runner holds a shard's lock, so that no queued handler starts without it. If the lock does not
+ * return, the entity stops, which interrupts the wait.
+ */
+export const awaitLock = (isHeld: () => boolean): Effect.Effect<void> =>
+  Effect.suspend(() =>
+    isHeld() ? Effect.void : Effect.andThen(Effect.interruptible(Effect.sleep(lockCheckInterval)), awaitLock(isHeld))
+  )

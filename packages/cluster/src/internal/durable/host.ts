@@ -18,7 +18,7 @@ import * as Stream from "effect/Stream"
 import { EntityStore } from "../../EntityStore.ts"
 import { CurrentActivation } from "../entities/activation.ts"
 import { defaultEntityLimit, makeEntityLimit } from "../entities/capacity.ts"
-import { HoldsLock } from "../locks.ts"
+import { awaitLock, HoldsLock } from "../locks.ts"
 import { fatalHeader } from "../messages/callIds.ts"
 import * as Protocol from "../messages/protocol.ts"
 import { idOf, keyOf } from "../names.ts"
@@ -128,6 +128,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   return {
     activation,
     handlers,
+    awaitShard: awaitLock(shard.isHeld),
     call: Calls.make(activation, editors),
     wake: timers === undefined ? Effect.void : Effect.setContext(timers.wake, context)
   }
@@ -195,13 +196,15 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
       if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(entity.type, address.entityId), tag)
       const arrivedAt = monotonicMillis(clock)
-      return Effect.flatMap(get, ({ activation, call, handlers }) => {
+      return Effect.flatMap(get, ({ activation, awaitShard, call, handlers }) => {
         const result: Rpc.WrapperOr<Calls.Result> = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
         const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
+        // Check the lock right before the handler starts, because it can expire while the call waits for the mutex.
+        const withLock = Effect.andThen(awaitShard, protect(Rpc.unwrap(result)))
         // End the handler when the claim is lost. The loss closes the scope in which the handlers were built. A handler
         // that waits for a resource of that scope could otherwise wait forever.
-        const handler = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
+        const handler = Effect.raceFirst(withLock, activation.awaitLoss)
         const { headers, payload } = request
         const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
         return protect(run)

@@ -11,6 +11,7 @@ import * as Option from "effect/Option"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import type { Scope } from "effect/Scope"
+import { awaitLock } from "../locks.ts"
 import { nameOf } from "../messages/explanations.ts"
 import { type Call, leaveToNextOwner, startWith } from "../messages/repeats.ts"
 import { type Activations, CurrentActivation } from "./activation.ts"
@@ -48,8 +49,6 @@ const notStarted = (request: Request<Rpc.Any>) =>
     )
   )
 
-const lockCheckInterval = "50 millis"
-
 const isStream = (rpc: Rpc.AnyWithProps) => RpcSchema.isStreamSchema(rpc.successSchema)
 
 const throwAsDefect = (handle: Handler): Handler => (...args) => {
@@ -66,21 +65,12 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
   const activation = yield* activations.current
   const built = yield* restarts.build(activation, Effect.provideService(build, CurrentActivation, activation))
   const limit = [...rpcs.values()].some(isStream) ? yield* OpenStreams.make(activation) : undefined
-
-  /**
-   * Waits until the runner holds the shard's lock, so that no queued handler starts without it. If the lock does not
-   * return, the entity stops, which interrupts the wait.
-   */
-  const awaitLock: Effect.Effect<void> = Effect.suspend(() =>
-    holds(activation.address.shardId)
-      ? Effect.void
-      : Effect.andThen(Effect.interruptible(Effect.sleep(lockCheckInterval)), awaitLock)
-  )
+  const awaitShard = awaitLock(() => holds(activation.address.shardId))
 
   const handlerOf = (rpc: Rpc.AnyWithProps): Handler => {
     if (Option.isNone(built)) return () => Effect.andThen(activation.awaitRetirement, leaveToNextOwner)
     const handle = (built.value as Record<string, Handler>)[rpc._tag]!
-    const guarded: Handler = (...args) => Rpc.wrapMap(handle(...args), (result) => startWith(awaitLock, result))
+    const guarded: Handler = (...args) => Rpc.wrapMap(handle(...args), (result) => startWith(awaitShard, result))
     return limit && isStream(rpc) ? (...args) => limit(guarded(...args)) : guarded
   }
 

@@ -218,6 +218,9 @@ export const make = <S, T, E>(
   const run = (timer: Row.StoredTimer, isFirstTry: boolean): Effect.Effect<void> =>
     Effect.suspend(() => {
       if (!isSet(timer)) return Effect.void
+      // Check the lock for each timer, because it can expire while another timer blocks the process. The timer stays
+      // in the row, where the next owner finds it.
+      if (!shard.isHeld()) return repeat
       const calls = new TimerCalls(timer)
       const tryAgain = (cause: Cause.Cause<unknown>) =>
         Effect.andThen(
@@ -242,7 +245,7 @@ export const make = <S, T, E>(
     return Effect.sync(() => marks.add(marked)).pipe(
       Effect.andThen(replace(timer, marked)),
       Effect.andThen(gate),
-      Effect.andThen(() => shard.isHeld() ? run(marked, true) : repeat),
+      Effect.andThen(run(marked, true)),
       Effect.andThen(gate),
       Effect.onInterrupt(() => shard.isHeld() ? withdraw : Effect.void),
       Effect.ensuring(Effect.sync(() => marks.delete(marked)))
