@@ -10,6 +10,7 @@ export { type Action, ActionObserver, type CustomAction } from "./internal/actio
 export { asApplication } from "./internal/application.ts"
 export { ReportDefect } from "./internal/defects.ts"
 export { magic } from "./internal/formatVersion.ts"
+export { findUnknown } from "./internal/optionSchema.ts"
 export { advanceOneStep, TestkitAdvancesClock } from "./internal/timeLimits.ts"
 export { NodeObserver, type ObservedNode } from "./lifecycle/internal/layers.ts"
 export { headerSize } from "./node/internal/frame.ts"

@@ -193,7 +193,7 @@ const perform = async (options: AnyOptions, program: AnyProgram, context: TestCo
 }
 
 const runOnce = async (
-  options: Simulation.RunOptions & { readonly clock?: "VirtualTime" | "TestClock" | undefined },
+  { clock, ...options }: Simulation.RunOptions & { readonly clock?: "VirtualTime" | "TestClock" | undefined },
   program: AnyProgram,
   context: TestContext
 ): Promise<void> => {
@@ -203,7 +203,7 @@ const runOnce = async (
     const problem = `${describe(cause, options)}\n\n${Timeline.text(timeline)}`
     return failure(problem, Simulation.formatReplay(attempt), timeline, cause, context)
   }
-  if (options.clock === "TestClock") {
+  if (clock === "TestClock") {
     // Record the first run, because a second run with promises might not fail in the same way.
     const { finish, observer } = startRecording(attempt, { title, nodes: nodesOf(options.nodes) })
     const run = Simulation.runEffect({ trace: true, ...options }, program, observer)

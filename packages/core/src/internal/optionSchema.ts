@@ -24,7 +24,9 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import { identity } from "effect/Function"
 import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
+import * as SchemaAST from "effect/SchemaAST"
 import * as SchemaGetter from "effect/SchemaGetter"
 import * as SchemaIssue from "effect/SchemaIssue"
 import { shorten } from "./binary.ts"
@@ -269,3 +271,23 @@ export const toConfig = <const Fields extends Record<string, Schema.ConstraintCo
     Config.all(
       Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, Config.schema(field, nameOf(name))]))
     )) as Config.Config<{ readonly [K in keyof Fields]: Fields[K]["Type"] }>
+
+/**
+ * Returns the options that a schema lacks, at any depth, such as `replication.antiEntropy.mod`. Each comes with the names
+ * that the schema knows in its place.
+ */
+export const findUnknown = (
+  schema: SchemaAST.AST,
+  options: unknown,
+  prefix = ""
+): ReadonlyArray<{ readonly option: string; readonly known: ReadonlyArray<string> }> => {
+  // A record, such as `metadata`, has an index signature, and accepts every key.
+  const hasFixedKeys = SchemaAST.isObjects(schema) && schema.indexSignatures.length === 0
+  if (!hasFixedKeys || !Predicate.isObject(options)) return []
+  const fields = new Map(schema.propertySignatures.map(({ name, type }) => [String(name), type] as const))
+  return Object.entries(options).flatMap(([name, value]) => {
+    const field = fields.get(name)
+    const option = prefix + name
+    return field === undefined ? [{ option, known: [...fields.keys()] }] : findUnknown(field, value, `${option}.`)
+  })
+}

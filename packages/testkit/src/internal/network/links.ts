@@ -33,6 +33,11 @@ export interface InvalidSetting {
 /** Validates the properties that `options` contains, and converts them to the form of `CompiledLink`. */
 export const compile = (options: Partial<Link>): Result.Result<Partial<CompiledLink>, InvalidSetting> =>
   Result.gen(function*() {
+    const known = Object.keys(compilers)
+    const unknown = Object.keys(options).find((option) => !known.includes(option))
+    if (unknown !== undefined) {
+      return yield* Result.fail({ option: unknown, problem: `a link has no such option. Known: ${known.join(", ")}` })
+    }
     const link: Partial<CompiledLink> = {}
     for (const option of Object.keys(compilers) as Array<keyof Link>) {
       if (option in options) Object.assign(link, yield* compileOption(option, options))
