@@ -23,6 +23,8 @@ interface Change {
 
 const Short = Schema.String.check(Schema.isMaxLength(5))
 
+const Region = Schema.Union([Schema.Literal("eu"), Schema.Literal("us").transform("america")])
+
 const placeIn = (regions: ReadonlyArray<string>) =>
   Schema.Union([
     Schema.TaggedStruct("Shop", { region: Schema.NullOr(Schema.Literals(regions)) }),
@@ -51,6 +53,13 @@ const changes: ReadonlyArray<Change> = [
     after: Schema.Tuple([Short, Schema.Array(Schema.Literals([80, 443]))]),
     key: ["too long", [80, 443]],
     text: `["too long",[80,443]]`
+  },
+  {
+    title: "fails a new check, and has a union with a renamed literal",
+    before: Schema.Tuple([Schema.String, Region]),
+    after: Schema.Tuple([Short, Region]),
+    key: ["too long", "america"],
+    text: `["too long","america"]`
   },
   {
     title: "is a literal that was removed",

@@ -430,7 +430,15 @@ const open = Effect.fn("Replica.open")(function*(parts: NodeParts, given: string
     entries: () => handle.entries(),
     dropped: () => handle.dropped(),
     size: () => handle.size(),
-    write: (writes) => write((complete) => handle.write(writes, complete), Effect.die),
+    write: (writes) => {
+      const seen = handle.collection
+      return write((complete) => {
+        // An empty list confirms that the entries which the caller has read are stored. After a defect, the node loads
+        // the collection from the store again, and may lose such entries. The caller must then read them again.
+        if (writes.length === 0 && handle.collection !== seen) complete({ _tag: "Outdated" })
+        else handle.write(writes, complete)
+      }, Effect.die)
+    },
     update: (key, mutate) =>
       write((complete) => handle.update(key, mutate, complete), updateFailed).pipe(
         // an update has no `expects`, so it is never outdated

@@ -13,13 +13,19 @@
  * clocks, or when too few members report their times within `sampleTimeout`. A two-node cluster therefore follows the
  * older node's clock, or the clock that was not adjusted.
  *
+ * A new node can need longer than `sampleTimeout` to reach a member. It then relies on its own clock, but still tells
+ * the first member that this clock is tentative, and gives way if that member's clock is confirmed. A node counts as new
+ * for half of `maxClockSkew`.
+ *
  * If the clocks that count are split evenly between two times, the nodes use the later time. Clocks are more often
  * behind than ahead, because many computers boot without the correct time.
  *
  * A message that is read late looks like a clock that is behind. For example, a process that was frozen for 45 s finds
  * summaries in its socket whose times are 45 s old. If it followed these times, its next write would lose against writes
  * that were made before it. So a time that is too far behind counts only in a prompt answer to one of the node's own
- * summaries. A member sends such an answer whenever the two clocks differ.
+ * summaries. A member sends such an answer whenever the two clocks differ. A new node is the exception: it
+ * believes all times, because no message can have waited for longer than the node has run.
+ * It needs them, because it sends no summaries until it has opened a collection.
  *
  * This module stores each clock as an offset from this node's monotonic clock, in milliseconds.
  */
@@ -61,6 +67,9 @@ export class MemberClocks {
   setBack: number | undefined
   readonly #members: Members
   readonly #samples = new RecentMap<string, ClockSample>(maxSamples)
+  readonly #startedAt: number
+  /** Whether this node is new, and has not learned the time of any member yet. */
+  #awaitsFirstSample = true
   #own: number
   /**
    * The last time at which this node knew the times of enough members. The initial value is the start time of the node.
@@ -74,10 +83,16 @@ export class MemberClocks {
   constructor(members: Members, own: number, now: number, maxClockSkew: number) {
     this.#members = members
     this.#own = own
+    this.#startedAt = now
     this.#knownAt = now
     this.tolerance = maxClockSkew / 2
     this.latest = own
     this.earliest = own
+  }
+
+  /** Whether the members must treat the clock of this node as tentative. */
+  get mayGiveWay(): boolean {
+    return this.isTentative || this.#awaitsFirstSample
   }
 
   /** The node's own clock. */
@@ -97,8 +112,8 @@ export class MemberClocks {
    * Returns whether a member's clock seems to be so far behind that it could change the time of this node. The same
    * happens if the clock is correct, and its message is late.
    */
-  mayBeLate(clock: number): boolean {
-    return clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
+  mayBeLate(clock: number, now: number): boolean {
+    return !this.#isNew(now) && clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
   }
 
   /** Records the clock of a member. */
@@ -132,6 +147,13 @@ export class MemberClocks {
 
   /** Calculates which time this node uses. */
   estimate(now: number): void {
+    if (!this.#isNew(now)) this.#awaitsFirstSample = false
+    if (this.#awaitsFirstSample && this.#samples.size > 0) {
+      this.#awaitsFirstSample = false
+      const hasMetOlderNode = [...this.#samples.values()].some(({ isTentative }) => !isTentative)
+      if (hasMetOlderNode) this.isTentative = true
+    }
+
     const clocks = this.#clocks()
     this.isKnown = clocks.length >= this.#needed
     if (this.isKnown) {
@@ -147,6 +169,10 @@ export class MemberClocks {
     const [earliest, latest] = middle(this.isKnown ? counted : [this.#own])
     this.earliest = this.#isNear(earliest, this.#own) ? this.#own : earliest
     this.latest = this.#isNear(latest, this.#own) ? this.#own : latest
+  }
+
+  #isNew(now: number): boolean {
+    return now - this.#startedAt <= this.tolerance
   }
 
   #isNear(a: number, b: number): boolean {

@@ -220,7 +220,8 @@ export class CollectionDriver {
   /** Publishes a successful write, and calls `complete`. A durable collection first waits until the write is stored. */
   #finishWrite(result: WriteResult, complete: (result: WriteResult) => void): void {
     if (result._tag !== "Written") return complete(result)
-    if (!this.#isBatching) this.#publish()
+    // A result without a version has changed nothing. It starts no batch, which would delay the next real write.
+    if (result.version !== undefined && !this.#isBatching) this.#publish()
     if (this.collection.persistence === undefined) complete(result)
     else this.collection.persistence.wait(complete, result)
   }

@@ -1,0 +1,93 @@
+/**
+ * Encodes the keys of maps, CRDTs and presence, and the elements of sets.
+ *
+ * Nodes compare keys by their bytes. But `SchemaBinary` gives different bytes to some keys that a program treats as
+ * equal, so a delete of one would leave the entry of the other. This codec therefore first brings a key into a
+ * *canonical* form: `-0` becomes `0`, and `{ id: 1, tab: undefined }` becomes `{ id: 1 }` if `tab` is optional.
+ */
+import { memoize } from "effect/Function"
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import * as SchemaAST from "effect/SchemaAST"
+import { attempt, type Binary, binary } from "./binary.ts"
+
+type Fields = Record<PropertyKey, unknown>
+
+const schemaOf = (ast: SchemaAST.AST) => Schema.make<Schema.Codec<unknown, unknown>>(ast)
+
+/** Returns whether a key can omit a field, and then reads back without a value for it. A decoding default prevents that. */
+const canOmit = memoize((field: SchemaAST.AST): boolean => {
+  const struct = Schema.Struct({ field: schemaOf(field) })
+  const readBack = Result.flatMap(Schema.encodeUnknownResult(struct)({}), Schema.decodeUnknownResult(struct))
+  return Result.isSuccess(readBack) && readBack.success.field === undefined
+})
+
+/** Returns whether a key has the type of a schema. It skips the checks, so that it also accepts keys of older releases. */
+const hasType = (ast: SchemaAST.AST, key: unknown): boolean =>
+  Result.isSuccess(Schema.decodeResult(schemaOf(SchemaAST.toType(ast)))(key, { disableChecks: true }))
+
+const canonicalStruct = ({ propertySignatures }: SchemaAST.Objects, key: Fields): Fields => {
+  let copy: Fields | undefined
+  for (const { name, type } of propertySignatures) {
+    if (!(name in key)) continue
+    const value = canonical(type, key[name])
+    const isOmitted = value === undefined && canOmit(type)
+    if (!isOmitted && Object.is(value, key[name])) continue
+    copy ??= { ...key }
+    if (isOmitted) delete copy[name]
+    else copy[name] = value
+  }
+  return copy ?? key
+}
+
+const canonicalTuple = ({ elements, rest }: SchemaAST.Arrays, key: ReadonlyArray<unknown>): ReadonlyArray<unknown> => {
+  // `rest[0]` is the type of the repeated elements, and further types belong to the last elements of the tuple.
+  const typeAt = (index: number) => elements[index] ?? rest[Math.max(0, rest.length - (key.length - index))]
+  const copy = key.map((element, index) => canonical(typeAt(index), element))
+  while (copy.length > 0 && copy.at(-1) === undefined) {
+    const lastType = elements[copy.length - 1]
+    if (lastType === undefined || !canOmit(lastType)) break
+    copy.pop()
+  }
+  const isSame = copy.length === key.length && copy.every((element, index) => Object.is(element, key[index]))
+  return isSame ? key : copy
+}
+
+const canonicalMember = ({ types }: SchemaAST.Union, key: object): unknown => {
+  for (const member of types) {
+    const candidate = canonical(member, key)
+    if (candidate !== key && hasType(member, candidate)) return candidate
+  }
+  return key
+}
+
+/** Returns the canonical form of a key. That is the same object if the key is canonical already. */
+const canonical = (ast: SchemaAST.AST | undefined, key: unknown): unknown => {
+  if (key === 0) return 0
+  if (typeof key !== "object" || key === null) return key
+  switch (ast?._tag) {
+    case "Objects":
+      return canonicalStruct(ast, key as Fields)
+    case "Arrays":
+      return Array.isArray(key) ? canonicalTuple(ast, key) : key
+    case "Union":
+      return canonicalMember(ast, key)
+    case "Suspend":
+      return canonical(ast.thunk(), key)
+    default:
+      return key
+  }
+}
+
+/** Like {@link binary}, but encodes the canonical form of each key. */
+export const binaryKeys = <K>(
+  schema: Schema.Codec<K, unknown, never, never>,
+  options?: SchemaAST.ParseOptions
+): Binary<K> => {
+  const codec = binary(schema, options)
+  if (schema.ast._tag === "String") return codec
+  const canonically = (encode: Binary<K>["encode"]) => (key: K) =>
+    // Encode the key as it is if the schema rejects its canonical form, for example because a check counts its fields.
+    Result.orElse(attempt(() => encode(canonical(schema.ast, key) as K)), () => encode(key))
+  return { decode: codec.decode, encode: canonically(codec.encode), encodeView: canonically(codec.encodeView) }
+}

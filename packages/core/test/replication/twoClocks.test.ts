@@ -1,0 +1,79 @@
+/** Two nodes have no majority that could tell which clock is wrong, so they follow the clock of the older node. */
+import { ReplicatedMap } from "@effect-gossip/core"
+import { Fault, type Simulation } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Clock, Effect, Layer, Schema } from "effect"
+
+class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
+
+const options = { nodes: ["old", "new"], start: false }
+
+/** Opens the map at a node. Returns an effect that writes there, and compares the timestamp with the correct time. */
+const openMap = Effect.fnUntraced(function*(sim: Simulation.Simulation, name: string) {
+  const services = yield* sim.on(name, Layer.build(Flags.layer))
+  const write = Effect.provide(Flags.use((flags) => flags.set(name, true)), services)
+  const assertCorrectTime = Effect.gen(function*() {
+    const { timestamp } = yield* sim.on(name, write)
+    assert.closeTo(timestamp.millis, yield* sim.on("old", Clock.currentTimeMillis), 1000)
+  })
+  return { assertCorrectTime }
+})
+
+for (const hours of [1, -1]) {
+  for (const joinsAfter of [0, 15]) {
+    for (const opensAfter of [0, 3, 60, undefined]) {
+      const opens = opensAfter === undefined ? "no map" : `its map after ${opensAfter} s`
+      it.simulation(
+        `a new node whose clock is off by ${hours} h does not impose it, if it joins after ${joinsAfter} s and opens ${opens}`,
+        options,
+        Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+          yield* sim.start("old")
+          const maps = [yield* openMap(sim, "old")]
+          yield* sim.inject(Fault.clockJump("new", hours * 3_600_000))
+          yield* sim.advance("1 minute")
+          if (joinsAfter > 0) yield* sim.inject(Fault.partition(["new"], ["old"], { for: joinsAfter * 1000 }))
+          yield* sim.start("new")
+          if (opensAfter !== undefined) {
+            yield* sim.advance(opensAfter * 1000)
+            maps.push(yield* openMap(sim, "new"))
+          }
+          yield* sim.advance("1 minute")
+          for (const map of maps) yield* map.assertCorrectTime
+        })
+      )
+    }
+  }
+}
+
+it.simulation(
+  "a node that has run alone for only 5 s keeps its time when a new node joins it at once",
+  options,
+  (sim) =>
+    Effect.gen(function*() {
+      yield* sim.start("old")
+      const older = yield* openMap(sim, "old")
+      yield* sim.inject(Fault.clockJump("new", "1 hour"))
+      yield* sim.advance("5 seconds")
+      yield* sim.start("new")
+      const newer = yield* openMap(sim, "new")
+      yield* sim.advance("1 minute")
+      yield* older.assertCorrectTime
+      yield* newer.assertCorrectTime
+    })
+)
+
+for (const age of [1, 60]) {
+  it.simulation(
+    `a node that freezes ${age} s after its start keeps its time when it reads its old messages`,
+    { nodes: options.nodes },
+    Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+      yield* openMap(sim, "old")
+      const map = yield* openMap(sim, "new")
+      yield* sim.advance(age * 1000)
+      yield* sim.inject(Fault.pause("new", { for: "45 seconds" }))
+      yield* sim.advance("45001 millis")
+      yield* map.assertCorrectTime
+    })
+  )
+}
