@@ -30,7 +30,7 @@ import type { GossipError } from "@effect-gossip/core/Gossip"
 import { Transport, type TransportError } from "@effect-gossip/core/transport/Transport"
 import { describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"
-import type * as Duration from "effect/Duration"
+import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
@@ -85,8 +85,8 @@ export interface Options<R = never, E = never> {
 
   /**
    * Starts a peer that never answers, like a frozen process, and returns its address. For a transport over TCP, start a
-   * server that accepts connections and never reads. The suite checks that this peer delays no other peer. Default: the
-   * suite skips that test.
+   * server that accepts connections and never reads. Another peer must still answer within ten times `settle`.
+   * Default: the suite skips that test.
    */
   readonly unresponsive?: Effect.Effect<Address, Error, R | Scope.Scope> | undefined
 
@@ -108,6 +108,7 @@ export interface Options<R = never, E = never> {
  * @since 0.1.0
  */
 export const suite = <R = never, E = never>(name: string, options: Options<R, E>): void => {
+  const settleTime = Duration.toMillis(options.settle ?? "100 millis")
   const register: Register = (name, test) => {
     const program = Effect.gen(function*() {
       // without the option `shared`, the type `R` is `never`
@@ -123,7 +124,8 @@ export const suite = <R = never, E = never>(name: string, options: Options<R, E>
         openStranger: options.stranger && open(options.stranger),
         openUnresponsive: Effect.suspend(() => options.unresponsive!).pipe(Effect.orDie, Effect.provideContext(shared)),
         unreachable: options.unreachable,
-        settle: Effect.sleep(options.settle ?? "100 millis")
+        settle: Effect.sleep(settleTime),
+        settleTime
       })
     }).pipe(scopedWithTimeLimit)
     switch (options.time) {

@@ -234,9 +234,9 @@ export interface MessageChannel<E = never> {
   /**
    * Sends a message of up to 257 KiB to a peer. The effect must fail if the peer refuses, or does not exist.
    *
-   * The effect may wait for up to 5 s, for example while it opens a socket. It is then interrupted, and the queued
-   * messages of that peer fail. The transport makes one call at a time for each peer, but calls for different peers
-   * can overlap.
+   * The effect may wait for up to 5 s, for example while it opens a socket. The transport then interrupts it, so the
+   * wait must be interruptible. The queued messages of that peer fail too. The transport makes one call at a time for
+   * each peer, but calls for different peers can overlap.
    */
   readonly send: (to: Address, message: Uint8Array) => Effect.Effect<void, E>
   /**
@@ -269,10 +269,13 @@ export interface MessageChannel<E = never> {
  * next message resets that connection, and its open calls fail.
  *
  * A connection holds at most 256 KiB of unread bytes. With 4,096 open connections, the transport refuses further ones.
- * At most 64 MiB of messages, for at most 4,096 peers, wait for `send`. If that memory is used up, the peer with the
- * largest queue loses its messages.
+ * At most 64 MiB of messages wait for `send`. If that memory is used up, the peer with the largest queue loses its
+ * messages. While 4,096 peers have waiting messages, the messages for further peers fail.
  *
  * **Example** (Nodes in worker threads that share a `BroadcastChannel`)
+ *
+ * This short channel cannot tell whether a peer exists, so its `send` never fails. Nodes work on it, but each attempt to
+ * connect to a stopped node waits for a timeout, and `TransportSuite` reports that.
  *
  * ```ts import.meta.vitest
  * import { Address, Transport } from "@effect-gossip/core"

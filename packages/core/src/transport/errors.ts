@@ -115,10 +115,12 @@ export class Unreachable extends Schema.TaggedError<Unreachable>()("Unreachable"
   address: Schema.String,
   /** True if the host has answered that no process listens at the port (`ECONNREFUSED`). */
   isPortClosed: Schema.optional(Schema.Boolean),
+  /** An explanation for the message, such as the error with which the function `send` of a channel has failed. */
+  problem: Schema.optional(Schema.String),
   cause: Schema.optional(Schema.Defect())
 }) {
   override get message() {
-    return `${this.address} cannot be reached`
+    return `${this.address} cannot be reached${this.problem === undefined ? "" : `: ${this.problem}`}`
   }
 }
 

@@ -147,7 +147,7 @@ describe("Transport.fromMessages with a `send` that waits", () => {
       const connecting = yield* Effect.forkChild(Effect.flip(transport.connect(frozen)))
       yield* TestClock.adjust("5100 millis")
       assert.strictEqual(interruptions, 1)
-      assert.include(String((yield* Fiber.join(connecting)).reason.cause), "has not returned within 5 s")
+      assert.include((yield* Fiber.join(connecting)).message, "has not returned within 5 s")
 
       yield* TestClock.adjust("1 minute")
       sendAll(frozen, 3)
@@ -179,7 +179,7 @@ describe("Transport.fromMessages with a `send` that waits", () => {
       const { calls, sendAll, transport } = yield* withWait(Effect.never)
       const large = new Uint8Array(256 * 1024)
       for (let count = 0; count < 300; count++) transport.send(frozen, large)
-      assert.include(String((yield* Effect.flip(transport.connect(frozen))).reason.cause), "too many messages")
+      assert.include((yield* Effect.flip(transport.connect(frozen))).message, "too many messages")
       sendAll(healthy, 9)
       yield* TestClock.adjust("1 second")
       assert.include(calls, "healthy:1 9")

@@ -145,7 +145,11 @@ const maxRoutes = 8192
 const localAddressFor = (local: NetAddress.InetAddress, peer: NetAddress.InetAddress): string | undefined => {
   // The system refuses a connection from a loopback address to another machine, with `EINVAL`.
   const leavesLoopback = NetAddress.isLoopback(local.address) && !NetAddress.isLoopback(peer.address)
-  return NetAddress.isUnspecified(local.address) || leavesLoopback ? undefined : toNativeHost(local)
+  if (NetAddress.isUnspecified(local.address) || leavesLoopback) return undefined
+  // The system chooses 127.0.0.1 by itself. It can then use one source port for several peers, which matters if a whole
+  // cluster shares this address.
+  const host = toNativeHost(local)
+  return host === "127.0.0.1" ? undefined : host
 }
 
 /** Makes the {@link Reach} of a transport that is bound to `local`. */

@@ -37,8 +37,8 @@ export const checkProtection = Effect.fnUntraced(function*(options: {
   }
   if (options.insecure) return
   // List the safe values, so that a misspelled `reach` in a program without type checks does not open the node.
-  const isOutOfReach = ["private", "loopback"].includes(reachOf(transport))
-  if (!isOutOfReach) return yield* fail(new Unprotected({ address, isChannel }))
+  const isSafeWithoutKey = ["private", "loopback"].includes(reachOf(transport))
+  if (!isSafeWithoutKey) return yield* fail(new Unprotected({ address, isChannel }))
   if (options.isFromConfig && !isLoopback(address)) {
     yield* Effect.logWarning("the configuration of this node has no cluster key. Set `keys`, or set `insecure`")
   }

@@ -20,6 +20,7 @@ import * as Random from "effect/Random"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { Address } from "../../Address.ts"
+import { describe } from "../../internal/causes.ts"
 import { ReportDefect } from "../../internal/defects.ts"
 import { Closed, Refused, TooLarge, TransportError, Unreachable } from "../errors.ts"
 import type { DatagramReceiver, MessageChannel, Transport } from "../Transport.ts"
@@ -59,7 +60,7 @@ export const make = Effect.fnUntraced(function*<E>(channel: MessageChannel<E>, m
   const add = (peer: Address, id: bigint, isOpener: boolean): Entry => {
     const connection = new MessageConnection((kind, fields) =>
       post(peer, encode(kind, { ...fields, id, isFromOpener: isOpener }), (cause) => {
-        entry.problem ??= new Unreachable({ address: peer, cause })
+        entry.problem ??= new Unreachable({ address: peer, problem: describe(cause), cause })
         connection.end.abort()
       })
     )

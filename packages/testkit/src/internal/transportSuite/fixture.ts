@@ -32,6 +32,8 @@ export interface Fixture {
   readonly unreachable: Address
   /** Waits until no message is in transit. */
   readonly settle: Effect.Effect<void>
+  /** The time that `settle` waits, in milliseconds. */
+  readonly settleTime: number
 }
 
 /** Registers a test. */

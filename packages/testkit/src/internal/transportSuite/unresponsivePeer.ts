@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { echo, endOf } from "./ends.ts"
 import type { Register } from "./fixture.ts"
 import { bytes, numbers } from "./helpers.ts"
-import { waitFor } from "./waits.ts"
+import { orDieAfter } from "./waits.ts"
 
 /** Bytes that the test sends to the unresponsive peer. They exceed the buffers of a TCP socket, so that a write waits. */
 const backlog = 6 * 1024 * 1024
@@ -12,7 +12,7 @@ const backlog = 6 * 1024 * 1024
 export const unresponsivePeer = (test: Register): void =>
   test(
     "a peer that never answers delays no other peer",
-    Effect.fnUntraced(function*({ open, openUnresponsive, settle }) {
+    Effect.fnUntraced(function*({ open, openUnresponsive, settle, settleTime }) {
       const unresponsive = yield* openUnresponsive
       const [sender, healthy] = [yield* open(), yield* open()]
       const receiver = yield* healthy.datagrams
@@ -33,6 +33,7 @@ export const unresponsivePeer = (test: Register): void =>
         const [packet] = yield* receiver.pull
         assert.deepStrictEqual(numbers(packet.payload), [2])
       })
-      yield* waitFor("healthyPeer", talkToHealthyPeer)
+      // The limit is short, 1 s by default, because a delay of that length already makes a probe fail.
+      yield* orDieAfter("healthyPeer", talkToHealthyPeer, 10 * settleTime / 1000)
     })
   )
