@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { BadArguments, json, oneOf, plot, print, seed, several, write } from "../flags/flags.ts"
 import { rate, table } from "../output/table.ts"
+import * as Counts from "./counts.ts"
 import * as Membership from "./membership.ts"
 import * as Plots from "./plots.ts"
 import type { Result } from "./row.ts"
@@ -11,7 +12,7 @@ import * as Size from "./size.ts"
 import * as Stability from "./stability.ts"
 import * as Writers from "./writers.ts"
 
-const allRows = [...Writers.rows, ...Stability.rows, ...Membership.rows]
+const allRows = [...Writers.rows, ...Stability.rows, ...Membership.rows, ...Counts.rows]
 const allCurves = [...Writers.curves, ...Size.curves]
 const names = [...allRows, ...allCurves].map(({ name }) => name)
 

@@ -15,6 +15,16 @@ describe("lab growth", { timeout: 120_000 }, () => {
       assert.isAtMost(rows.suspect.messages, 150 + 500)
     }))
 
+  it.effect.each([
+    { row: "datagrams", behaviour: "a node sends at most 5.5 datagrams per second at one message per second" },
+    { row: "latency", behaviour: "99% of the messages arrive within 600 ms at 5% loss" },
+    { row: "paused", behaviour: "a member that pauses for 6 s gets at most 15 connections" }
+  ])("$behaviour", ({ row }) =>
+    Effect.gen(function*() {
+      const { stdout } = yield* runCommand("growth", "--quick", "--only", row, "--json")
+      assert.isTrue(JSON.parse(stdout).holds, stdout)
+    }))
+
   it.effect("refuses to plot without a curve", () =>
     Effect.gen(function*() {
       const { stderr } = yield* runCommand("growth", "--only", "leave", "--plot", "growth.svg")

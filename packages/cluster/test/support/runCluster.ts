@@ -14,7 +14,7 @@ export interface RunOptions<R = never, E = never>
 
 /** Like `Simulation.run`, with Effect Cluster on each node. */
 export const runCluster = <A, E, R = never, E2 = never>(
-  { layer: application, ...options }: RunOptions<R, E2>,
+  { layer: application, leaseDuration, persistMessages, shardingConfig, ...options }: RunOptions<R, E2>,
   program: Simulation.Program<A, E, R | Services>
 ): Exit.Exit<A, E | Simulation.SimulationError | SimulatedNetworkError> =>
-  Simulation.run({ ...options, layer: layer(application, options) }, program)
+  Simulation.run({ ...options, layer: layer(application, { leaseDuration, persistMessages, shardingConfig }) }, program)

@@ -75,3 +75,9 @@ export const noUpperLayer: UpperLayer = {
   hasOpenBatches: false,
   flush: () => {}
 }
+
+/**
+ * After an outage, a node needs up to this many milliseconds to fetch the missing rumors. Rumors can reach the end of
+ * their retention in that time, so an upper layer must count it as a part of the outage.
+ */
+export const maxCatchUpTime = 5000

@@ -65,7 +65,8 @@ export interface Subscription {
 /**
  * - `Missing`: the numbers of a publisher show that batches are missing.
  * - `Outage`: the node was out of reach for longer than peers keep their rumors. `outages.ts` detects this.
+ * - `Overload`: the node was behind with its inputs for that long. `outages.ts` detects this too.
  * - `Defect`: the node has had a defect, which may have destroyed a batch.
  * - `Dropped`: a batch has caused a defect here or at its publisher, and a loss marker has replaced its messages.
  */
-export type GapCause = "Missing" | "Outage" | "Defect" | "Dropped"
+export type GapCause = "Missing" | "Outage" | "Overload" | "Defect" | "Dropped"

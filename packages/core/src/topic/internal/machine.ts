@@ -315,6 +315,7 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
       const { now } = this.broadcast
       const lostUpTo = this.#outages.check(now, this.#lastContact(), context.members.size > 0)
       if (lostUpTo !== undefined) this.#reportGap(lostUpTo, "Outage")
+      if (this.#outages.checkOverload(now, context.timeBehind())) this.#reportGap(now, "Overload")
       context.setTimer(checkInterval, check)
     }
     check()

@@ -7,12 +7,15 @@
  * number of its publisher will ever reveal the loss. So after a long outage, the node assumes that it has missed
  * messages.
  *
- * There are two kinds of outages:
+ * There are three kinds of outages:
  *
  * - **Silence**: no message of any member has arrived. The node was cut off, or its process was paused or suspended.
  * - **A split**: two or more members have become unreachable at the same time. They may still be running on the other
  *   side of a partition. The loss of a single member is no split, because the crash of one node must not cause a gap at
  *   all others.
+ * - **An overload**: the node stays behind with its inputs. A comparison of anti-entropy then waits in the queue several
+ *   times, and can end after the lost message has expired. A running publisher reveals such a loss itself. So an
+ *   overload causes a gap only if a member has changed, because that member may be a publisher that has ended.
  *
  * The node does not know exactly when a member became unreachable. It was between the last message from the member and
  * its death. So any two members form a split if these periods overlap. For example, A was last heard at 10 s and
@@ -21,12 +24,13 @@
  * A suspicion does not end this period, because other nodes may still reach the member, and pass on its messages. For
  * example, `ClusterBus` suspects a member for as long as the one link to that member is down.
  *
- * The subscribers get a gap at two moments. The first is when the outage has lasted for the retention, because the
- * outage may never end. The second is when the outage ends, because a subscriber typically reacts to a gap by reading
+ * A silence or a split causes two gaps. The first comes when the outage has lasted for the retention, because the
+ * outage may never end. The second comes when the outage ends, because a subscriber typically reacts to a gap by reading
  * the current state again, and only now can it do so.
  *
  * A node cannot tell a partition from a crash of the members behind it. So such a crash can cause a needless gap.
  */
+import { maxCatchUpTime } from "../../broadcast/upperLayer.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
 import type { MemberChange } from "../../node/Protocol.ts"
 import type { Options } from "./environment.ts"
@@ -39,12 +43,6 @@ export const checkInterval = 1000
  * retention.
  */
 const minOutage = 5000
-
-/**
- * After an outage, a node needs up to this many milliseconds to fetch the missing data. Messages can reach the end of
- * their retention in that time, so it counts as a part of the outage.
- */
-const maxCatchUpTime = 5000
 
 /** Maximum number of unreachable members that the node remembers. */
 const maxLosses = 256
@@ -99,6 +97,10 @@ export class Outages {
   #lastSplitEndAt = -Infinity
   /** Whether a split has become long, or a long split has ended, since the last check. */
   #isSplitGapDue = false
+  /** The last overload that was long enough for a message to expire. */
+  #lastOverload = { from: Infinity, to: -Infinity }
+  /** The time of the last change of a known member, unless a gap for an overload has covered that change. */
+  #memberChangedAt = -Infinity
 
   constructor(options: Pick<Options, "retention" | "maxDetectionTime">) {
     this.#options = options
@@ -124,6 +126,7 @@ export class Outages {
     }
 
     if (status === "Forgotten") return
+    if (wasReachable !== undefined) this.#memberChangedAt = now
     if (status === "Left" || isReachable) this.#onReturn(id, now)
     else if (wasReachable === true) this.#onLoss(id, now, lastContact)
     if (status === "Dead") this.#onDeath(id, now)
@@ -209,6 +212,21 @@ export class Outages {
     // A subscriber that is younger than the retention needs no gap yet, because peers still store all its messages. If
     // it has started before the outage, it gets the gap anyway, because no second gap follows if the outage never ends.
     return Math.max(now - this.#options.retention + maxCatchUpTime, this.#lastLossAt)
+  }
+
+  /**
+   * Call this function regularly. It returns whether all subscribers must get a gap because of an overload.
+   *
+   * @param timeBehind for how long the node has been behind with its inputs
+   */
+  checkOverload(now: number, timeBehind: number): boolean {
+    if (timeBehind > this.#maxOutage) this.#lastOverload = { from: now - timeBehind, to: now }
+    // The node may notice a crash only after the overload has ended.
+    const noticedBy = this.#lastOverload.to + this.#options.maxDetectionTime(this.#isReachable.size + 1)
+    const fetchedBefore = this.#lastOverload.from - maxCatchUpTime
+    if (this.#memberChangedAt < fetchedBefore || this.#memberChangedAt > noticedBy) return false
+    this.#memberChangedAt = -Infinity
+    return true
   }
 
   /** The part of `check` that returns whether the subscribers must get a gap because of a split. */

@@ -54,7 +54,7 @@ const tags = (lab: Lab) => lab.sent.map(({ message }) => message._tag)
 const sentRumors = (lab: Lab) => lab.messages("Rumor").map(({ message }) => message.id)
 
 describe("anti-entropy", () => {
-  it("neither starts nor answers a comparison until the node has caught up with its inputs", () => {
+  it("neither starts nor answers a comparison until a new node has caught up with its inputs", () => {
     const node = lab()
     know(node, [1])
     node.millisBehind = 1000
@@ -64,6 +64,28 @@ describe("anti-entropy", () => {
     node.millisBehind = 0
     node.advance(1000)
     assert.deepStrictEqual(tags(node), ["RumorDigest"])
+  })
+
+  it("still starts a comparison every few seconds if an older node stays behind", () => {
+    const node = lab()
+    node.advance(30_000)
+    know(node, [1])
+    node.millisBehind = 1000
+    node.advance(9000)
+    assert.deepStrictEqual(tags(node), ["RumorDigest", "RumorDigest", "RumorDigest"])
+  })
+
+  it("accepts one comparison at a time if an older node stays behind, and continues it", () => {
+    const node = lab()
+    node.advance(30_000)
+    know(node, [1])
+    node.millisBehind = 1000
+    const { ranges: _, ...opening } = digestOf([2])
+    node.receive(opening)
+    node.receive(opening)
+    assert.deepStrictEqual(tags(node), ["RumorDigest"])
+    node.receive(digestOf([2]))
+    assert.include(tags(node), "IWant")
   })
 
   it("sends nothing while the node has no recent rumors", () => {

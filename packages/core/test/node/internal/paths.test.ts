@@ -121,6 +121,33 @@ describe("Paths", () => {
     assert.deepStrictEqual(network.logs, [])
   })
 
+  it.each([true, false])(
+    "checks a path after a ping over a connection, unless the datagram was answered: %s",
+    (isAnswered) => {
+      const network = new Network()
+      network.paths.probed(peer, true)
+      network.advance(3000)
+      network.paths.checkUnanswered()
+      network.advance(3000)
+      assert.isEmpty(network.probes)
+      if (isAnswered) network.paths.received(peer, true)
+      network.paths.probedOverConnection(peer)
+      network.carry()
+      assert.lengthOf(network.probes, isAnswered ? 0 : 1)
+    }
+  )
+
+  it("checks its other paths only after a thorough check of one path has failed", () => {
+    const network = new Network()
+    network.mtu = 0
+    network.silence()
+    network.bypass()
+    assert.isFalse(network.paths.isCautious)
+    network.advance(1500)
+    assert.isTrue(network.paths.isCautious)
+    assert.match(network.logs[0]!, /A firewall may block UDP.*may lack CPU time/)
+  })
+
   it("keeps using datagrams once it has seen that acks are only late", () => {
     const network = new Network()
     network.delay = 5000

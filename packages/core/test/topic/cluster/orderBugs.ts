@@ -1,5 +1,6 @@
 /** Bugs that are planted in topics, to test that the search finds them. */
 import { RumorHandoff } from "../../../src/broadcast/internal/handoff.ts"
+import { OverloadPause } from "../../../src/broadcast/internal/overloadPause.ts"
 import { Outages } from "../../../src/topic/internal/outages.ts"
 import { Publisher } from "../../../src/topic/internal/publisher.ts"
 import { Receiver } from "../../../src/topic/internal/receiver.ts"
@@ -36,6 +37,18 @@ export const bugs = {
   "a restart keeps the session": ignoredSession,
   "a split causes no gap": Plant.method(Outages.prototype, "checkSplits", () => () => false),
   "a silence causes no gap": Plant.method(Outages.prototype, "checkSilence", () => () => false),
+  "a busy node pauses anti-entropy for ever": Plant.all(
+    Plant.method(Outages.prototype, "checkOverload", () => () => false),
+    Plant.method(
+      OverloadPause.prototype,
+      "admit",
+      (sound) =>
+        function(this: OverloadPause, step) {
+          for (const each of ["start", "accept", "continue"] as const) this.pausedUntil[each] = Infinity
+          return sound.call(this, step)
+        }
+    )
+  ),
   "a stop hands off nothing": Plant.getter(RumorHandoff.prototype, "isEmpty", () => true)
 }
 

@@ -78,7 +78,8 @@ export const findExcuse = (history: History, loss: Loss, retention: number): str
   const { publishedAt, publisher, subscriber } = loss
   const { process } = subscriber
   const expiresAt = publishedAt + retention
-  const outages = [...history.faults.values()].filter(({ fault, from, to }) =>
+  const faults = [...history.faults.values()].filter(({ fault }) => fault._tag !== "Slow" || history.doesSlownessExcuse)
+  const outages = faults.filter(({ fault, from, to }) =>
     canSeparate(fault, publisher.node, process.node) && from < expiresAt && to > publishedAt
   ).filter(({ from }, _, all) =>
     // A later fault matters only if an earlier one has left the nodes no time to exchange the message.

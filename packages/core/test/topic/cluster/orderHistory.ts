@@ -53,6 +53,8 @@ export class History {
   readonly #publishers = new Map<Process, Effect.Effect<void>>()
   now = () => 0
   isOver = false
+  /** Whether a slow node counts as out of reach, which allows some losses. */
+  doesSlownessExcuse = true
 
   constructor(traffic: Traffic) {
     this.#traffic = traffic

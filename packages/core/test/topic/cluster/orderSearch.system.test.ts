@@ -1,9 +1,10 @@
 import { assert, it } from "@effect/vitest"
+import * as Plant from "../../planted/plant.ts"
 import { bugs, find } from "./orderBugs.ts"
 import { search } from "./orderSearch.ts"
 
-// These seeds give brief faults, and a stop during an outage. The run between zones has harsh faults.
-it.each([8, 11])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
+// These seeds give brief faults, a stop during an outage, and a busy node. The run between zones has harsh faults.
+it.each([8, 11, 12])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
   assert.isUndefined(search(seed))
 })
 
@@ -11,4 +12,9 @@ it("no message is reordered, repeated or silently lost between zones", () => ass
 
 it("the search finds that no batch is held back", () => {
   assert.match(find(bugs["no batch is held back"]), /reordered|silent loss/)
+})
+
+it("the search finds that a busy node pauses anti-entropy for ever", { tags: "pinned-seed" }, () => {
+  const found = Plant.during(bugs["a busy node pauses anti-entropy for ever"], () => search(12))
+  assert.include(found ?? "nothing", "silent loss")
 })

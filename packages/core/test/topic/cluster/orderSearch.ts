@@ -1,17 +1,18 @@
 /**
  * A search for reordered, repeated and silently lost messages. It checks each accepted message at each subscriber, also
- * if the publisher has ended. The seed chooses the failure detector, the strategy, and one of two kinds of runs:
+ * if the publisher has ended. The seed chooses the failure detector, the strategy, and one of three kinds of runs:
  *
  * - **Mixed faults**: a few busy nodes suffer all kinds of faults and deploys, with or without zones.
  * - **An outage**: 3 to 12 nodes suffer one partition or pause, during which nodes crash, restart and are replaced.
+ * - **A busy node**: a steady load keeps a slow node behind, and that node misses the last messages of a publisher.
  */
-import { ClusterBus, Heartbeat, Swim } from "@effect-gossip/core"
+import { ClusterBus, Heartbeat, Swim, Topic } from "@effect-gossip/core"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
-import { Arbitrary, Effect, Layer, Random } from "effect"
+import { Arbitrary, Effect, Fiber, Layer, Random, Schema } from "effect"
 import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepair.ts"
 import { strategies, variants } from "../../broadcast/strategies.ts"
 import { withoutCorruption } from "../../support/withoutCorruption.ts"
@@ -72,6 +73,10 @@ interface Scenario {
   readonly traffic: Traffic
   readonly faults?: Fault.Bounds
   readonly detector: typeof detectors[number]
+  /** Default: a link that delays, loses and repeats packets. */
+  readonly link?: Simulation.Options["link"]
+  /** Default: the seed chooses the strategy. */
+  readonly strategy?: typeof zonedStrategies[number]
   readonly seeds?: ReadonlyArray<string>
   readonly run: (sim: Simulation.Simulation, history: History) => Effect.Effect<unknown, Simulation.SimulationError>
 }
@@ -169,6 +174,52 @@ const outage = Effect.fnUntraced(function*(shape: Shape): Effect.fn.Return<Scena
   return { nodes, retention, traffic, detector, seeds: nodes, run }
 })
 
+class Load extends Topic.Service<Load>()("Load", { payload: Schema.Int }) {}
+
+const busyNode = Effect.gen(function*(): Effect.fn.Return<Scenario> {
+  const retention = yield* pick([12_000, 12_000, 20_000, 60_000])
+  const run: Scenario["run"] = Effect.fnUntraced(function*(sim, history) {
+    yield* sim.advance("2 seconds")
+    // The node has barely enough CPU time for the load, or too little. It stays reachable, so its slowness excuses no loss.
+    history.doesSlownessExcuse = false
+    yield* sim.inject(Fault.slow("slow", yield* Random.nextBetween(2.5, 7)))
+    const drain = Load.use((topic) => topic.listen({ onMessage: () => Effect.void, onGap: () => Effect.void }))
+    const publish = Load.use((topic) => Effect.forever(Effect.delay(topic.publish(0), "40 millis")))
+    const works = { slow: Effect.andThen(drain, Effect.never), a: publish, b: publish }
+    const fibers = yield* Effect.forEach(
+      Object.entries(works),
+      ([name, work]) => sim.on(name, Effect.forkScoped(Effect.provide(Effect.ignore(work), Load.layer)))
+    )
+    yield* sim.advance(yield* Random.nextIntBetween(2000, 10_000))
+
+    yield* sim.inject(Fault.partition(["slow"], { for: 1200 }))
+    yield* sim.on("publisher", history.publish("publisher"))
+    yield* sim.advance("50 millis")
+    yield* sim.crash("publisher")
+    yield* sim.advance(retention + 2000)
+    yield* Fiber.interruptAll(fibers)
+    yield* sim.heal
+  })
+  const traffic = { floods: 0, duration: 3000, pause: 40_000 }
+  return {
+    nodes: ["a", "b", "slow", "publisher"],
+    retention,
+    traffic,
+    detector: Swim,
+    link: {},
+    strategy: DirectMailWithRepair.layer(),
+    run
+  }
+})
+
+const chooseScenario = (seed: number, hasZones: boolean) => {
+  if (hasZones) return mixedFaults(seed, true)
+  if (seed % 13 === 12) return busyNode
+  // two of seven seeds have no shape, and get mixed faults
+  const shape = shapes[seed % 7 - 2]
+  return shape === undefined ? mixedFaults(seed, false) : outage(shape)
+}
+
 /** Counts pairs of a message and a subscriber: all that were `checked`, and those with a `gap` or with each excuse. */
 export type Counts = Record<string, number>
 
@@ -240,10 +291,7 @@ const check = (history: History, { faults, retention }: Scenario, slack: number,
 
 /** Runs one seed, and adds its counts to `totals`. Returns the description of a failure, or `undefined`. */
 export const search = (seed: number, hasZones = false, totals: Counts = {}): string | undefined => {
-  // two of seven seeds have no shape, and get mixed faults
-  const shape = hasZones ? undefined : shapes[seed % 7 - 2]
-  const choice = shape === undefined ? mixedFaults(seed, hasZones) : outage(shape)
-  const scenario = Effect.runSync(Random.withSeed(choice, seed))
+  const scenario = Effect.runSync(Random.withSeed(chooseScenario(seed, hasZones), seed))
   const { detector, faults, nodes, retention, seeds, traffic } = scenario
   const protocols = hasZones ? zonedStrategies : allStrategies
   const layout = layouts[Math.floor(seed / 4) % layouts.length]!
@@ -254,14 +302,14 @@ export const search = (seed: number, hasZones = false, totals: Counts = {}): str
     seeds: [seed],
     maxShrinks: 0,
     faults: faults === undefined ? Arbitrary.Constant([]) : schedulesOf(nodes, faults),
-    link: { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
+    link: scenario.link ?? { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
     gossip: () => ({
       zone: hasZones && layout[starts++ % layout.length]!.trim() || undefined,
       seeds,
       leaveTimeout,
       broadcast: faults === harsh ? { retention, dedupWindow: "30 seconds", ...smallStore } : { retention }
     }),
-    parts: () => Layer.mergeAll(detector.layer(), protocols[seed % protocols.length]!),
+    parts: () => Layer.mergeAll(detector.layer(), scenario.strategy ?? protocols[seed % protocols.length]!),
     layer: ({ name }) => history.layer(name),
     program: Effect.fnUntraced(
       function*(sim: Simulation.Simulation) {

@@ -39,6 +39,9 @@ const gapWarnings: Record<GapCause, (topic: string) => string> = {
   Outage: (topic) =>
     `this node has been out of reach of other members for longer than the retention, and may have missed messages of ` +
     `topic ${topic}. Its streams report a gap. Look for a partition of the network, or for a pause of this process`,
+  Overload: (topic) =>
+    `this node has not kept up with its traffic for as long as the retention, and may have missed messages of topic ` +
+    `${topic}. Its streams report a gap. Give this process more CPU time, or publish less`,
   Dropped: (topic) =>
     `this node or a publisher has dropped messages of topic ${topic} after a defect. The streams of this node report a gap. ` +
     "Find the stack trace in the log of this node or of the publisher, and report it",
