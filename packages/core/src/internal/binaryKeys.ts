@@ -5,6 +5,7 @@
  * equal, so a delete of one would leave the entry of the other. This codec therefore first brings a key into a
  * *canonical* form: `-0` becomes `0`, and `{ id: 1, tab: undefined }` becomes `{ id: 1 }` if `tab` is optional.
  */
+import * as Equal from "effect/Equal"
 import { memoize } from "effect/Function"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -13,18 +14,12 @@ import { attempt, type Binary, binary } from "./binary.ts"
 
 type Fields = Record<PropertyKey, unknown>
 
-const schemaOf = (ast: SchemaAST.AST) => Schema.make<Schema.Codec<unknown, unknown>>(ast)
-
 /** Returns whether a key can omit a field, and then reads back without a value for it. A decoding default prevents that. */
 const canOmit = memoize((field: SchemaAST.AST): boolean => {
-  const struct = Schema.Struct({ field: schemaOf(field) })
+  const struct = Schema.Struct({ field: Schema.make<Schema.Codec<unknown, unknown>>(field) })
   const readBack = Result.flatMap(Schema.encodeUnknownResult(struct)({}), Schema.decodeUnknownResult(struct))
   return Result.isSuccess(readBack) && readBack.success.field === undefined
 })
-
-/** Returns whether a key has the type of a schema. It skips the checks, so that it also accepts keys of older releases. */
-const hasType = (ast: SchemaAST.AST, key: unknown): boolean =>
-  Result.isSuccess(Schema.decodeResult(schemaOf(SchemaAST.toType(ast)))(key, { disableChecks: true }))
 
 const canonicalStruct = ({ propertySignatures }: SchemaAST.Objects, key: Fields): Fields => {
   let copy: Fields | undefined
@@ -53,12 +48,27 @@ const canonicalTuple = ({ elements, rest }: SchemaAST.Arrays, key: ReadonlyArray
   return isSame ? key : copy
 }
 
-const canonicalMember = ({ types }: SchemaAST.Union, key: object): unknown => {
-  for (const member of types) {
-    const candidate = canonical(member, key)
-    if (candidate !== key && hasType(member, candidate)) return candidate
-  }
-  return key
+const membersOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
+  if (ast._tag === "Suspend") return membersOf(ast.thunk())
+  return ast._tag === "Union" ? ast.types.flatMap(membersOf) : [ast]
+}
+
+/** Returns the required fields or elements that have a fixed value, such as `_tag`. */
+const tagsOf = memoize((ast: SchemaAST.Objects | SchemaAST.Arrays) => {
+  const parts = ast._tag === "Objects" ? ast.propertySignatures : ast.elements.map((type, name) => ({ name, type }))
+  return parts.flatMap(({ name, type }) =>
+    type._tag === "Literal" && !SchemaAST.isOptional(type) ? [{ name, value: type.literal }] : []
+  )
+})
+
+/** Returns the struct or tuple of a union whose tags a key has. A member without tags gets the remaining keys. */
+const memberFor = (union: SchemaAST.Union, key: object): SchemaAST.AST | undefined => {
+  const members = membersOf(union)
+  const sameShape = Array.isArray(key) ? members.filter(SchemaAST.isArrays) : members.filter(SchemaAST.isObjects)
+  const matching = sameShape.filter((member) =>
+    tagsOf(member).every(({ name, value }) => (key as Fields)[name] === value)
+  )
+  return matching.find((member) => tagsOf(member).length > 0) ?? matching[0]
 }
 
 /** Returns the canonical form of a key. That is the same object if the key is canonical already. */
@@ -71,7 +81,7 @@ const canonical = (ast: SchemaAST.AST | undefined, key: unknown): unknown => {
     case "Arrays":
       return Array.isArray(key) ? canonicalTuple(ast, key) : key
     case "Union":
-      return canonicalMember(ast, key)
+      return canonical(memberFor(ast, key), key)
     case "Suspend":
       return canonical(ast.thunk(), key)
     default:
@@ -86,8 +96,21 @@ export const binaryKeys = <K>(
 ): Binary<K> => {
   const codec = binary(schema, options)
   if (schema.ast._tag === "String") return codec
-  const canonically = (encode: Binary<K>["encode"]) => (key: K) =>
-    // Encode the key as it is if the schema rejects its canonical form, for example because a check counts its fields.
-    Result.orElse(attempt(() => encode(canonical(schema.ast, key) as K)), () => encode(key))
+
+  const readBack = (key: K) =>
+    Result.map(Result.flatMap(codec.encodeView(key), codec.decode), (decoded) => canonical(schema.ast, decoded))
+
+  /**
+   * Returns the form of a key to encode. A transformation or a check of the schema can tell the two forms apart, for
+   * example by filling in a missing field. The key then stays as it is, so that it reads back as it was written.
+   */
+  const formOf = (key: K): K => {
+    const changed = canonical(schema.ast, key) as K
+    if (Object.is(changed, key)) return key
+    const written = readBack(key)
+    return Result.isFailure(written) || Equal.equals(written, readBack(changed)) ? changed : key
+  }
+
+  const canonically = (encode: Binary<K>["encode"]) => (key: K) => attempt(() => encode(formOf(key)))
   return { decode: codec.decode, encode: canonically(codec.encode), encodeView: canonically(codec.encodeView) }
 }

@@ -32,6 +32,14 @@ const equalKeys: Record<string, readonly [KeySchema, unknown, unknown]> = {
     [{ _tag: "Open", tab: undefined }, { _tag: "Shut", tab: undefined }],
     [{ _tag: "Open" }, { _tag: "Shut", tab: undefined }]
   ],
+  "a union with an untagged member": [
+    Schema.Union([
+      Schema.Struct({ x: Schema.Int, tab }),
+      Schema.TaggedStruct("Shut", { y: Schema.Int, tab: required })
+    ]),
+    { _tag: "Shut", y: -0, tab: undefined },
+    { _tag: "Shut", y: 0, tab: undefined }
+  ],
   "a recursive struct": [Path, { x: 1, next: { x: -0, next: undefined } }, { x: 1, next: { x: 0 } }]
 }
 
@@ -69,4 +77,11 @@ describe.each(Object.entries(equalKeys))("two forms of %s", (_, [key, written, c
     assert.deepStrictEqual(map.value(state), [[canonical, [canonical]]])
     assert.isEmpty(map.value(map.merge(state, map.remove(state, canonical))))
   })
+})
+
+it("an instance of a class does not become the struct beside it in a union", () => {
+  class Point extends Schema.TaggedClass<Point>()("Point", { x: Schema.Int }) {}
+  const set = Crdt.ORSet(Schema.Union([Point, Schema.Struct({ x: Schema.Int })]))
+  const state = Result.getOrThrow(set.add(set.empty, { node: "a", incarnation: 1 }, new Point({ x: -0 })))
+  assert.instanceOf(set.value(state)[0], Point)
 })

@@ -60,3 +60,15 @@ it.simulation(
       assert.strictEqual(reason._tag, "StoreFull")
     })
 )
+
+it.simulation(
+  "an update that changes nothing needs no disk if all is stored",
+  options,
+  (sim) =>
+    Effect.gen(function*() {
+      yield* sim.on("n0", Flags.use((flags) => flags.set("sale", true)))
+      yield* (yield* sim.disk("n0")).setFaults({ full: true })
+      const version = yield* sim.on("n0", Flags.use((flags) => flags.update("sale", (value) => value)))
+      assert.deepStrictEqual(version, Option.none())
+    })
+)

@@ -72,7 +72,10 @@ for (const age of [1, 60]) {
       const map = yield* openMap(sim, "new")
       yield* sim.advance(age * 1000)
       yield* sim.inject(Fault.pause("new", { for: "45 seconds" }))
-      yield* sim.advance("45001 millis")
+      // Cut the link before the node resumes, so that no fresh message corrects its time.
+      yield* sim.advance("5 seconds")
+      yield* sim.partition(["new"])
+      yield* sim.advance("40100 millis")
       yield* map.assertCorrectTime
     })
   )

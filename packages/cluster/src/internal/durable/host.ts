@@ -128,7 +128,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   return {
     activation,
     handlers,
-    awaitShard: awaitLock(shard.isHeld),
+    awaitShardLock: awaitLock(shard.isHeld),
     call: Calls.make(activation, editors),
     wake: timers === undefined ? Effect.void : Effect.setContext(timers.wake, context)
   }
@@ -186,8 +186,11 @@ const register = Effect.fnUntraced(function*<S, T, E>(
       return hold.get
     })
 
+    // The lock can expire while the entity loads.
+    const getWithLock = Effect.tap(get, ({ awaitShardLock }) => awaitShardLock)
+
     const serveStream = (tag: string) => (request: Request) =>
-      Stream.unwrap(Effect.map(get, ({ activation, handlers }) => {
+      Stream.unwrap(Effect.map(getWithLock, ({ activation, handlers }) => {
         const result: StreamResult = Rpc.unwrap(callHandler<StreamResult>(handlers, tag, request))
         const stream = Effect.isEffect(result) ? Stream.unwrap(Effect.map(result, Stream.fromQueue)) : result
         return Calls.runStream(activation, stream)
@@ -196,15 +199,16 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
       if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(entity.type, address.entityId), tag)
       const arrivedAt = monotonicMillis(clock)
-      return Effect.flatMap(get, ({ activation, awaitShard, call, handlers }) => {
+      return Effect.flatMap(get, ({ activation, awaitShardLock, call, handlers }) => {
         const result: Rpc.WrapperOr<Calls.Result> = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
         const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
-        // Check the lock right before the handler starts, because it can expire while the call waits for the mutex.
-        const withLock = Effect.andThen(awaitShard, protect(Rpc.unwrap(result)))
         // End the handler when the claim is lost. The loss closes the scope in which the handlers were built. A handler
         // that waits for a resource of that scope could otherwise wait forever.
-        const handler = Effect.raceFirst(withLock, activation.awaitLoss)
+        const untilLoss = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
+        // Check the lock right before the handler starts, because it can expire while the call waits for the mutex. Wait
+        // outside of the race, where the stop of the entity can also interrupt the wait of an uninterruptible call.
+        const handler = Effect.andThen(awaitShardLock, untilLoss)
         const { headers, payload } = request
         const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
         return protect(run)

@@ -65,12 +65,12 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
   const activation = yield* activations.current
   const built = yield* restarts.build(activation, Effect.provideService(build, CurrentActivation, activation))
   const limit = [...rpcs.values()].some(isStream) ? yield* OpenStreams.make(activation) : undefined
-  const awaitShard = awaitLock(() => holds(activation.address.shardId))
+  const awaitShardLock = awaitLock(() => holds(activation.address.shardId))
 
   const handlerOf = (rpc: Rpc.AnyWithProps): Handler => {
     if (Option.isNone(built)) return () => Effect.andThen(activation.awaitRetirement, leaveToNextOwner)
     const handle = (built.value as Record<string, Handler>)[rpc._tag]!
-    const guarded: Handler = (...args) => Rpc.wrapMap(handle(...args), (result) => startWith(awaitShard, result))
+    const guarded: Handler = (...args) => Rpc.wrapMap(handle(...args), (result) => startWith(awaitShardLock, result))
     return limit && isStream(rpc) ? (...args) => limit(guarded(...args)) : guarded
   }
 

@@ -218,8 +218,8 @@ export const make = <S, T, E>(
   const run = (timer: Row.StoredTimer, isFirstTry: boolean): Effect.Effect<void> =>
     Effect.suspend(() => {
       if (!isSet(timer)) return Effect.void
-      // Check the lock for each timer, because it can expire while another timer blocks the process. The timer stays
-      // in the row, where the next owner finds it.
+      // Check the lock for each timer, because it can expire while another timer blocks the process. `repeat` ends the
+      // whole wake-up. Its unfinished timers stay in the row, where the next owner finds them.
       if (!shard.isHeld()) return repeat
       const calls = new TimerCalls(timer)
       const tryAgain = (cause: Cause.Cause<unknown>) =>

@@ -81,6 +81,15 @@ describe("a runner whose event loop was blocked", () => {
     return Effect.provide(submitAndCheck(() => "a"), Layer.provideMerge(Workers, Runner))
   })
 
+  it.live("repeats a queued call of a durable entity even if its handler is uninterruptible", () => {
+    const { run, submitAndCheck } = makeJobs(letOtherCallsArrive)
+    const Workers = DurableWorker.toLayer(() => ({
+      Work: ({ payload }) => Rpc.uninterruptible(run(payload.job)),
+      onTimer: () => Effect.void
+    }))
+    return Effect.provide(submitAndCheck(() => "a"), Layer.provideMerge(Workers, Runner))
+  })
+
   it.live("starts no further timer of the same entity after its lease has ended", () => checkTimers(() => "a"))
 
   it.live("starts no timer of another entity after its lease has ended", () => checkTimers(String))

@@ -90,7 +90,7 @@ export class MemberClocks {
     this.earliest = own
   }
 
-  /** Whether the members must treat the clock of this node as tentative. */
+  /** Whether this node would follow a confirmed clock. Its summaries then call its own clock tentative. */
   get mayGiveWay(): boolean {
     return this.isTentative || this.#awaitsFirstSample
   }
@@ -150,8 +150,8 @@ export class MemberClocks {
     if (!this.#isNew(now)) this.#awaitsFirstSample = false
     if (this.#awaitsFirstSample && this.#samples.size > 0) {
       this.#awaitsFirstSample = false
-      const hasMetOlderNode = [...this.#samples.values()].some(({ isTentative }) => !isTentative)
-      if (hasMetOlderNode) this.isTentative = true
+      const hasMetConfirmedClock = [...this.#samples.values()].some(({ isTentative }) => !isTentative)
+      if (hasMetConfirmedClock) this.isTentative = true
     }
 
     const clocks = this.#clocks()

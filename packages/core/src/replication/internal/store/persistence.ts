@@ -39,7 +39,11 @@ export class Persistence {
 
   /** Completes a write once all pending changes have been stored. */
   wait(complete: Waiter["complete"], result: WriteResult): void {
-    this.#waiters.push({ complete, result })
+    // A call that has written nothing needs no commit of its own, unless earlier changes are waiting for one.
+    const isUnchanged = result._tag === "Written" && result.version === undefined
+    if (!isUnchanged || this.#changed.size > 0) this.#waiters.push({ complete, result })
+    else if (this.#outstanding !== undefined) this.#outstanding.waiters.push({ complete, result })
+    else complete(result)
   }
 
   /** Whether the next commit can begin: there are changes, and no other commit is running. */
