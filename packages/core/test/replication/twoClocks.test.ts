@@ -63,12 +63,14 @@ it.simulation(
     })
 )
 
+// These tests need a third node, because one clock that seems to be behind cannot outvote the clock of the frozen node.
 for (const age of [1, 60]) {
   it.simulation(
     `a node that freezes ${age} s after its start keeps its time when it reads its old messages`,
-    { nodes: options.nodes },
+    { nodes: ["old", "other", "new"] },
     Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* openMap(sim, "old")
+      yield* openMap(sim, "other")
       const map = yield* openMap(sim, "new")
       yield* sim.advance(age * 1000)
       yield* sim.inject(Fault.pause("new", { for: "45 seconds" }))

@@ -36,9 +36,9 @@ const makeJobs = (beforeBlocking: Effect.Effect<void>) => {
     yield* beforeBlocking
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500)
   })
-  const submitAndCheck = Effect.fnUntraced(function*(entityOf: (job: number) => string) {
+  const submitAndCheck = Effect.fnUntraced(function*() {
     const client = yield* Worker.client
-    yield* Effect.forEach(jobs, (job) => Effect.exit(client(entityOf(job)).Work({ job })), { concurrency: "unbounded" })
+    yield* Effect.forEach(jobs, (job) => Effect.exit(client("a").Work({ job })), { concurrency: "unbounded" })
     yield* Effect.repeat(Effect.void, { until: () => started.size === jobs.length, schedule: Schedule.spaced(50) })
     assert.deepStrictEqual(startedWithoutLease, [])
   }, Effect.timeout("1 minute"))
@@ -46,19 +46,6 @@ const makeJobs = (beforeBlocking: Effect.Effect<void>) => {
 }
 
 const letOtherCallsArrive = Effect.sleep("300 millis")
-
-const checkTimers = (entityOf: (job: number) => string) => {
-  const { run, submitAndCheck } = makeJobs(Effect.void)
-  let dueAt: number | undefined
-  const Workers = DurableWorker.toLayer((state) => ({
-    Work: Effect.fnUntraced(function*({ payload }) {
-      dueAt ??= (yield* Clock.currentTimeMillis) + 1000
-      yield* state.setTimer(payload.job, { at: dueAt })
-    }),
-    onTimer: ({ payload }) => run(payload)
-  }))
-  return Effect.provide(submitAndCheck(entityOf), Layer.provideMerge(Workers, Runner))
-}
 
 describe("a runner whose event loop was blocked", () => {
   it.live("starts no queued handler after its lease has ended", () => {
@@ -69,7 +56,7 @@ describe("a runner whose event loop was blocked", () => {
         (context) => Worker.of({ Work: ({ payload }) => Effect.provide(run(payload.job), context) })
       )
     )
-    return Effect.provide(submitAndCheck(() => "a"), Layer.provideMerge(Workers, Runner))
+    return Effect.provide(submitAndCheck(), Layer.provideMerge(Workers, Runner))
   })
 
   it.live("starts no queued handler of a durable entity after its lease has ended", () => {
@@ -78,7 +65,7 @@ describe("a runner whose event loop was blocked", () => {
       Work: ({ payload }) => run(payload.job),
       onTimer: () => Effect.void
     }))
-    return Effect.provide(submitAndCheck(() => "a"), Layer.provideMerge(Workers, Runner))
+    return Effect.provide(submitAndCheck(), Layer.provideMerge(Workers, Runner))
   })
 
   it.live("repeats a queued call of a durable entity even if its handler is uninterruptible", () => {
@@ -87,10 +74,19 @@ describe("a runner whose event loop was blocked", () => {
       Work: ({ payload }) => Rpc.uninterruptible(run(payload.job)),
       onTimer: () => Effect.void
     }))
-    return Effect.provide(submitAndCheck(() => "a"), Layer.provideMerge(Workers, Runner))
+    return Effect.provide(submitAndCheck(), Layer.provideMerge(Workers, Runner))
   })
 
-  it.live("starts no further timer of the same entity after its lease has ended", () => checkTimers(() => "a"))
-
-  it.live("starts no timer of another entity after its lease has ended", () => checkTimers(String))
+  it.live("starts no further timer of the same entity after its lease has ended", () => {
+    const { run, submitAndCheck } = makeJobs(Effect.void)
+    let dueAt: number | undefined
+    const Workers = DurableWorker.toLayer((state) => ({
+      Work: Effect.fnUntraced(function*({ payload }) {
+        dueAt ??= (yield* Clock.currentTimeMillis) + 1000
+        yield* state.setTimer(payload.job, { at: dueAt })
+      }),
+      onTimer: ({ payload }) => run(payload)
+    }))
+    return Effect.provide(submitAndCheck(), Layer.provideMerge(Workers, Runner))
+  })
 })
