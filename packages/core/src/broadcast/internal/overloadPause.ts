@@ -9,7 +9,8 @@
  *   then, and the rumors that it must deliver are too young to expire.
  * - Later, the node pauses after each comparison that it has started, and after each one that it has accepted. The two
  *   pauses are separate, because nodes that are all behind would otherwise only start comparisons, and accept none.
- *   The node always continues a running comparison, however late it reads the peer's answer.
+ *   The node always continues a running comparison, however late it reads the peer's answer. It also always answers
+ *   a peer that has so few rumors that one digest lists them all.
  */
 import { maxCatchUpTime } from "../upperLayer.ts"
 import type { Environment } from "./environment.ts"

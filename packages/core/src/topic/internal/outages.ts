@@ -126,6 +126,7 @@ export class Outages {
     }
 
     if (status === "Forgotten") return
+    // Each change counts, because a quick restart looks like any other update of a member.
     if (wasReachable !== undefined) this.#memberChangedAt = now
     if (status === "Left" || isReachable) this.#onReturn(id, now)
     else if (wasReachable === true) this.#onLoss(id, now, lastContact)
@@ -223,8 +224,8 @@ export class Outages {
     if (timeBehind > this.#maxOutage) this.#lastOverload = { from: now - timeBehind, to: now }
     // The node may notice a crash only after the overload has ended.
     const noticedBy = this.#lastOverload.to + this.#options.maxDetectionTime(this.#isReachable.size + 1)
-    const fetchedBefore = this.#lastOverload.from - maxCatchUpTime
-    if (this.#memberChangedAt < fetchedBefore || this.#memberChangedAt > noticedBy) return false
+    const caughtUpUntil = this.#lastOverload.from - maxCatchUpTime
+    if (this.#memberChangedAt < caughtUpUntil || this.#memberChangedAt > noticedBy) return false
     this.#memberChangedAt = -Infinity
     return true
   }

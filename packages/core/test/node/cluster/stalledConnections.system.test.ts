@@ -51,7 +51,8 @@ describe("the problem BlockedTcp", () => {
       [kind],
       Effect.fnUntraced(function*(sim) {
         yield* sim.inject(Fault.blockTcp(["n2"]))
-        yield* sim.advance("45 seconds")
+        // With messages, the third connection fails after about 40 s or 50 s, depending on the seed.
+        yield* sim.advance("55 seconds")
         const [problem] = yield* reportsOf(sim, "n0")
         assert.deepStrictEqual(problem?.nodes, ["n2"])
         assert.match(problem!.remedy, /^Open TCP port \d+ .* MTU/)

@@ -125,6 +125,7 @@ describe("Paths", () => {
     "checks a path after a ping over a connection, unless the datagram was answered: %s",
     (isAnswered) => {
       const network = new Network()
+      network.paths.received(peer, true)
       network.paths.probed(peer, true)
       network.advance(3000)
       network.paths.checkUnanswered()
@@ -136,6 +137,24 @@ describe("Paths", () => {
       assert.lengthOf(network.probes, isAnswered ? 0 : 1)
     }
   )
+
+  it("checks a path if a ping over a connection ends before the datagram is overdue", () => {
+    const network = new Network()
+    network.paths.probed(peer, true)
+    network.advance(200)
+    network.paths.probedOverConnection(peer)
+    network.carry()
+    assert.lengthOf(network.probes, 1)
+  })
+
+  it("does not wait for a connection to a peer that has never answered, because a NAT may drop it", () => {
+    const network = new Network()
+    network.paths.probed(peer, true)
+    network.advance(500)
+    network.paths.checkUnanswered()
+    network.carry()
+    assert.lengthOf(network.probes, 1)
+  })
 
   it("checks its other paths only after a thorough check of one path has failed", () => {
     const network = new Network()

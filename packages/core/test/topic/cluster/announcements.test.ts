@@ -45,3 +45,14 @@ it.simulation(
       assert.deepStrictEqual(receivers, ["n4"])
     })
 )
+
+it.simulation(
+  "the successor of the publisher gets a message although the link between the two is down",
+  { nodes: 8, layer: News.layer, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
+  (sim) =>
+    Effect.gen(function*() {
+      const receivers = yield* publishWithout(sim, ["n1"])
+      yield* sim.advance("600 millis")
+      assert.deepStrictEqual(receivers, ["n1"])
+    })
+)

@@ -4,7 +4,7 @@ import { bugs, find } from "./orderBugs.ts"
 import { search } from "./orderSearch.ts"
 
 // These seeds give brief faults, a stop during an outage, and a busy node. The run between zones has harsh faults.
-it.each([8, 11, 12])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
+it.each([8, 11, 64])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
   assert.isUndefined(search(seed))
 })
 
@@ -15,6 +15,6 @@ it("the search finds that no batch is held back", () => {
 })
 
 it("the search finds that a busy node pauses anti-entropy for ever", { tags: "pinned-seed" }, () => {
-  const found = Plant.during(bugs["a busy node pauses anti-entropy for ever"], () => search(12))
+  const found = Plant.during(bugs["a busy node pauses anti-entropy for ever"], () => search(64))
   assert.include(found ?? "nothing", "silent loss")
 })

@@ -78,8 +78,22 @@ export class LazyPush {
     this.#waiting = 0
     this.#sentAt = clock.now
     for (const [strategy, { peers, rumors }] of batches) {
-      sender.announce(this.#choose(strategy, peers).map(({ address }) => address), rumors, strategy.counts)
+      const chosen = this.#choose(strategy, peers)
+      sender.announce(chosen.map(({ address }) => address), rumors, strategy.counts)
+      if (peers === 1 && chosen.length > 0) this.#announcePastOrigin(strategy, chosen[0]!, rumors)
     }
+  }
+
+  /**
+   * Announces the rumors that the successor has published to the node after it. Otherwise that node would get both the
+   * payload and its only announcement from the origin, and one broken link would lose both.
+   */
+  #announcePastOrigin({ counts, selector }: Announcer, successor: Peer, rumors: ReadonlyArray<Rumor>): void {
+    const published = rumors.filter(({ origin }) => origin === successor.id)
+    if (published.length === 0) return
+    const { context: { members }, sender } = this.#environment
+    const next = selector === undefined ? members.localZone[1] : members.after(successor.id)
+    if (next !== undefined && next.id !== successor.id) sender.announce([next.address], published, counts)
   }
 
   /**

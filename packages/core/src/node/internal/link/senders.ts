@@ -68,6 +68,10 @@ export class Senders {
     this.#missing.delete(from)
   }
 
+  hasAnswered(advertised: Address): boolean {
+    return this.#heard.has(advertised)
+  }
+
   /**
    * Forgets that a peer has answered at its advertised address, so that the peer can count as missing. This does not
    * change where the node sends, so it is safe to call for a datagram that may be forged. A detour begins only after
