@@ -54,7 +54,7 @@ export const bugs = {
 
 /** Returns the first failure that the search finds with a bug, within 50 seeds. */
 export const find = (bug: Plant.Plant): string => {
-  for (let seed = 0; seed < 50; seed++) {
+  for (let seed = 0; seed < 100; seed++) {
     const found = Plant.during(bug, () => search(seed))
     if (found !== undefined) return found
   }

@@ -54,7 +54,7 @@ describe("a node that was paused, and whose timers run before it reads messages"
     node.live(3000)
     assert.strictEqual(node.statusOf(1), "Suspect")
     // The timeout ends after 1 s. The check of the suspect may take one more probe, which bad local health stretches.
-    const probeTime = (1 + node.machine.localHealth) * 1000
+    const probeTime = (1 + node.machine.localHealth!) * 1000
     node.live(1100 + probeTime)
     assert.strictEqual(node.statusOf(1), "Dead")
   })
