@@ -127,11 +127,7 @@ export class Transport extends Context.Service<Transport, {
    */
   readonly reach?: "private" | "loopback" | "network" | undefined
 
-  /**
-   * Whether `fromMessages` has made this transport, so that an error can name the options of the channel.
-   *
-   * @internal
-   */
+  /** Whether `fromMessages` has made this transport, so that an error can name the options of the channel. */
   readonly isChannel?: boolean | undefined
 
   /** How the transport authenticates its peers: with a cluster key, or with TLS. Default: not at all. */
