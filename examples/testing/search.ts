@@ -70,5 +70,5 @@ export const search = Effect.fnUntraced(function*(
 })
 
 /** Replays one run and records its timeline. */
-export const replay = (version: Version, attempt: Simulation.Attempt) =>
-  Simulation.record({ ...cluster(version), ...attempt, title: `a leader ${version.name}` }, () => Effect.void)
+export const replay = (version: Version, { faults, seed }: Simulation.Attempt) =>
+  Simulation.record({ ...cluster(version), seed, faults, title: `a leader ${version.name}` }, () => Effect.void)
