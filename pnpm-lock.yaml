@@ -343,6 +343,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
+      '@effect-gossip/dashboard':
+        specifier: workspace:^
+        version: link:../dashboard
       '@effect-gossip/lease':
         specifier: workspace:^
         version: link:../lease
@@ -449,24 +452,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
-      '@effect/vitest':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-
-  packages/node:
-    devDependencies:
-      '@effect-gossip/core':
+      '@effect-gossip/node':
         specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/lease':
-        specifier: workspace:^
-        version: link:../lease
+        version: link:../node
       '@effect-gossip/testkit':
         specifier: workspace:^
         version: link:../testkit
@@ -482,6 +470,30 @@ importers:
       '@effect/sql-sqlite-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  packages/node:
+    devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
@@ -585,9 +597,6 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
-      '@effect-gossip/lease':
-        specifier: workspace:^
-        version: link:../lease
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)

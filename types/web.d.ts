@@ -1,7 +1,7 @@
 /**
  * Declares the global names that `core` and `testkit` may use in addition to ECMAScript: a few pure ones that Node.js,
  * Bun, Deno and browsers share. None of these names returns the time, waits, is random or does I/O. Such operations are
- * services (see the rules in `scripts/lint/rooms.ts`).
+ * services (see the rules in `scripts/lint/determinism.ts`).
  */
 interface TextEncoder {
   encode(input?: string): Uint8Array<ArrayBuffer>

@@ -1,13 +1,13 @@
 import { GossipCluster } from "@effect-gossip/cluster"
 import { Gossip } from "@effect-gossip/core"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Layer } from "effect"
 import { App } from "./server.ts"
 
 App.pipe(
   Layer.provide(GossipCluster.layer({ storage: "leases" })),
-  Gossip.provideNode(NodeGossip.layer({ cluster: "auction" })),
+  Gossip.provideNode(LeaseNode.layer({ cluster: "auction" })),
   Layer.launch,
   NodeRuntime.runMain
 )

@@ -1,12 +1,12 @@
 /** The gossip node of a chat process, with entities and their store. `README.md` lists its environment variables. */
 import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { PgClient } from "@effect/sql-pg"
 import { Config, Effect, Layer, Option, type Redacted } from "effect"
 
 /** The node, with support for entities. With local discovery, entities are stored in a SQLite file by default. */
 const Cluster = GossipCluster.layer({ storage: "leases" }).pipe(
-  Layer.provideMerge(NodeGossip.layer({ cluster: "chat" }))
+  Layer.provideMerge(LeaseNode.layer({ cluster: "chat" }))
 )
 
 const withPostgres = (url: Redacted.Redacted) =>

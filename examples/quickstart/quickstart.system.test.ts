@@ -48,6 +48,6 @@ it.live("the quickstart loads no SQLite, and its first output is the start line"
       NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(refuseSqlite)}`
     })
     yield* terminal.wrote(/ says: I can see /)
-    assert.match(yield* terminal.stdout, /^.* listens at .*discovery: local, leases: local, store: memory/)
+    assert.match(yield* terminal.stdout, /^.* listens at .*discovery: local, store: memory/)
     assert.strictEqual(yield* terminal.stderr, "")
   }).pipe(Effect.provide(NodeServices.layer)))

@@ -36,18 +36,24 @@ const promises = [
 /** The packages that a file may import. The first pattern that matches its path applies. */
 const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArray<string>]> = [
   [/^packages\/core\/src\//, ["effect", "@noble"]],
-  [/^packages\/testkit\/src\/Vitest\.ts/, [...withLease, "@effect/vitest", "vitest", "@effect/platform-node"]],
-  [/^packages\/testkit\/src\/(internal\/)?\w+Suite\b/, [...withLease, "@effect/vitest"]],
-  [/^packages\/testkit\/src\//, withLease],
-  [/^packages\/(lease|services)\/src\//, core],
-  [/^packages\/node\/src\//, [
-    ...withLease,
-    "@effect-gossip/transport-udp",
+  [/^packages\/testkit\/src\/Vitest\.ts/, [...core, "@effect/vitest", "vitest", "@effect/platform-node"]],
+  [/^packages\/testkit\/src\/(internal\/)?\w+Suite\b/, [...core, "@effect/vitest"]],
+  [/^packages\/node\/src\//, [...core, "@effect-gossip/transport-udp", "@effect/platform-node", "node"]],
+  [/^packages\/lease\/src\/(LeaseNode\.ts|internal\/node\/)/, [
+    ...core,
+    "@effect-gossip/node",
     "@effect/platform-node",
     "@effect/sql-pg",
     "@effect/sql-sqlite-node",
     "node"
   ]],
+  [/^packages\/lease\/src\/LeaseTest\.ts/, [...core, "@effect-gossip/testkit"]],
+  [/^packages\/lease\/src\/(LeaseStoreSuite\.ts|internal\/suite\/)/, [
+    ...core,
+    "@effect-gossip/testkit",
+    "@effect/vitest"
+  ]],
+  [/^packages\/(lease|services|testkit)\/src\//, core],
   [/^packages\/promises\/src\/socket\.io\.ts/, [...promises, "socket.io", "socket.io-adapter"]],
   [/^packages\/promises\/src\/testing\.ts/, [...promises, "@effect-gossip/testkit"]],
   [/^packages\/promises\/src\//, promises],
@@ -64,10 +70,14 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
   [/^packages\/cluster\/src\//, [...withLease, "@effect-gossip/testkit"]],
   // these tests run on every platform of core
   [
-    /^packages\/(core|lease|testkit)\/test\/(?!.*(\.system\.test\.ts|fixtures\/))/,
+    /^packages\/(core|lease|testkit)\/test\/(?!leaseNode\/|.*(\.system\.test\.ts|fixtures\/))/,
     [...withLease, "@noble", "@effect-gossip/testkit", "@effect/vitest", "vitest"]
   ]
 ]
+
+/** The add-ons use only what an outsider could use. They may import each other's private entries. */
+const addOnSources = /^packages\/(cluster|lease|promises|services)\/src\//
+const privateEntriesOfLibrary = /^@effect-gossip\/(?!cluster|lease|promises|services)[^/]+\/internal\b/
 
 const packagesOf = (file: string) => dependencies.find(([files]) => files.test(file))?.[1]
 
@@ -77,6 +87,9 @@ const checkPackages = (file: string, specifier: string): string | undefined => {
   const isSource = file.includes("/src/")
   if (!specifier.startsWith(".")) {
     if (specifier === "effect" && isSource) return `Import the module itself: import * as Effect from "effect/Effect"`
+    if (addOnSources.test(file) && privateEntriesOfLibrary.test(specifier)) {
+      return `"${specifier}" is private to the gossip library. Use its public modules, such as @effect-gossip/core/AddOn`
+    }
     return packages.some((name) => new RegExp(`^${name}([/:]|$)`).test(specifier))
       ? undefined
       : `"${specifier}" may not be imported here. This file may use ${packages.join(", ")}`
@@ -118,9 +131,9 @@ const below: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
 ])
 
 /** The files that put the folders together. They may import any file, and only they may import each other. */
-const assembly = ["index.ts", "Gossip.ts", "forOurPackages.ts", "testing.ts", "allMessages.ts"].map((file) =>
-  source + file
-)
+const assembly = ["index.ts", "AddOn.ts", "Gossip.ts", "forOurPackages.ts", "testing.ts", "allMessages.ts"].map((
+  file
+) => source + file)
 
 const folderOf = (file: string): string => /^(?!internal\/)[^/]+\//.exec(file.slice(source.length))?.[0] ?? root
 

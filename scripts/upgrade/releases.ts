@@ -57,7 +57,7 @@ const setFormats = Effect.fnUntraced(function*(folder: string, { formats }: Rele
   const file = Path.join(internal, (yield* fs.readDirectory(internal)).find((name) => /^shared-.*\.js$/.test(name))!)
   const text = yield* fs.readFileString(file)
   const pattern = /\{\s+written: (\d+),\s+oldest: (\d+),\s+newest: (\d+)\s+\}/g
-  if (text.match(pattern)?.length !== 3) return yield* Effect.die(`${file} does not contain the three format versions`)
+  if (text.match(pattern)?.length !== 2) return yield* Effect.die(`${file} does not contain the two format versions`)
   const changed = text.replaceAll(
     pattern,
     (_, written, oldest, newest) =>

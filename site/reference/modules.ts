@@ -71,7 +71,7 @@ const named = (...names: ReadonlyArray<string>): ReadonlyArray<PublicModule> =>
 export const forApplications: ReadonlyArray<ModuleGroup> = [
   { title: "Run a node", modules: named("NodeGossip", "Membership", "Metadata") },
   { title: "Send and share", modules: named("Topic", "ReplicatedMap", "ReplicatedCrdt", "Crdt", "Presence") },
-  { title: "Divide the work", modules: named("Lease", "MemberRpc") },
+  { title: "Divide the work", modules: named("Lease", "LeaseNode", "MemberRpc") },
   { title: "Run actors", modules: named("DurableEntity", "EntityStore", "GossipCluster") },
   { title: "Test", modules: named("Simulation", "Vitest", "TestNodes", "ClusterTest", "EntityTest") },
   {

@@ -93,20 +93,22 @@ describe("the guides show the real output of their programs", () => {
 /** Users combine these guides. So the first program of each has a layer `App` and a `program`, and ends in the same way. */
 const combinable = ["cluster", "leases", "membership", "presence", "rate-limits", "replication", "rpc", "topics"]
 
-const ending = `const Main = App.pipe(Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })))
+const ending = `const Main = App.pipe(Gossip.provideNode(LeaseNode.layer({ cluster: "shop" })))
 program.pipe(Effect.scoped, Effect.provide(Main), NodeRuntime.runMain)
 `
 
 it.live("the first programs of the guides also work together in one process", () => {
   const programs = combinable.map((name) => {
     const program = programsOf(`docs/${name}.md`)[0]!
-    assert.include(program.code, ending, name)
-    save(`together/${name}.ts`, program.code.replace(ending, "export { App, program }\n"))
+    // The guides without leases use the plain node, which `LeaseNode` can replace.
+    const code = program.code.replace("NodeGossip.layer", "LeaseNode.layer")
+    assert.include(code, ending, name)
+    save(`together/${name}.ts`, code.replace(ending, "export { App, program }\n"))
     return program
   })
   const code = `
     import { Gossip } from "@effect-gossip/core"
-    import { NodeGossip } from "@effect-gossip/node"
+    import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
     import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
     import { Effect, Layer } from "effect"
 

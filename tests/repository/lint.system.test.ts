@@ -176,6 +176,15 @@ const fixtures: ReadonlyArray<Fixture> = [
   // the packages form no cycle
   ...imports("packages/core/src/Gossip.ts", "@effect-gossip/lease"),
   ...imports("packages/lease/src/Lease.ts", "@effect-gossip/testkit", "../../core/src/node/directory.ts"),
+  ...imports("packages/node/src/NodeGossip.ts", "@effect-gossip/lease"),
+  ...imports("packages/testkit/src/Simulation.ts", "@effect-gossip/lease"),
+  ...imports("packages/lease/src/index.ts", "./LeaseNode.ts", "./LeaseTest.ts"),
+  // an add-on uses no private file of the library
+  ...imports(
+    "packages/cluster/src/ClusterTest.ts",
+    "@effect-gossip/core/internal",
+    "@effect-gossip/core/internal/testing"
+  ),
   ...imports("packages/services/src/X.ts", "@effect-gossip/cluster", "node:fs"),
   ...imports("packages/promises/src/Join.ts", "socket.io-adapter", "./socket.io.ts", "./testing.ts"),
 

@@ -1,5 +1,6 @@
 /** The search for deploys and faults that give a lease two holders, or leave a shard without an owner. */
 import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault, Invariant } from "@effect-gossip/testkit"
 import { Effect } from "effect"
 import { Room } from "../rooms.ts"
@@ -27,7 +28,7 @@ const bounds: Fault.Bounds = { ...faults, driftRates: [0.96, 1.04], longest: 20_
 
 export const leaseSearch = {
   ...cluster,
-  invariants: new Array<Invariant.Invariant<Services>>(Invariant.leases, ClusterTest.oneOwner, recovers),
+  invariants: new Array<Invariant.Invariant<Services>>(LeaseTest.oneHolder, ClusterTest.oneOwner, recovers),
   checkEvery: 200,
   faults: Fault.arbitraryUnsafe(["n0", "n1", "n2"], bounds)
 }

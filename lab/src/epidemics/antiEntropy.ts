@@ -40,7 +40,7 @@ export const messagesPerExchange = (mode: Theory.Mode): number => {
         retention: Infinity,
         dedupWindow: Infinity,
         // only the first node starts an exchange, after a second
-        antiEntropy: { mode, interval: index === 0 ? 1000 : 3_600_000, settling: 0 },
+        antiEntropy: { mode, interval: index === 0 ? 1000 : 3_600_000, settling: 0, asksPublishers: false },
         pacing: { phase: index === 0 ? 0 : 0.5 },
         onRumor: () => {}
       }).make(context, undefined)

@@ -63,7 +63,8 @@ export interface AntiEntropySetting {
 export const antiEntropyOptions = (setting: AntiEntropySetting | undefined, roundInterval = roundMillis) => ({
   mode: setting?.mode ?? "off" as const,
   interval: (setting?.interval ?? 1) * roundInterval,
-  settling: (setting?.settling ?? 0) * roundInterval
+  settling: (setting?.settling ?? 0) * roundInterval,
+  asksPublishers: false
 })
 
 /**

@@ -64,7 +64,7 @@ describe("with real nodes", () => {
 describe("where", () => {
   const counters = { active: 0, commits: 0, commitMillis: 0, overdueTimers: 0, refusedWrites: 0 }
   const shards = [{ group: "default", total: 1, hosted: [1] }]
-  const host = documentOf("a", undefined, { shards, entities: [{ type: "Room", ...counters }] })
+  const host = documentOf("a", undefined, { sections: { shards, "entities/Room": { type: "Room", ...counters } } })
 
   const where = Effect.fnUntraced(function*(answers: Record<string, unknown>) {
     const all: typeof answers = {
@@ -105,11 +105,11 @@ describe("where", () => {
       assert.include(err, "Add --url for one of these nodes: a.")
     }))
 
-  it.live("works with a node of the previous release", () =>
+  it.live("works with a node that has no durable entities", () =>
     Effect.gen(function*() {
       const { code, out } = yield* where({
-        "/status": { ...host, entities: undefined },
-        "/lookup/entity": { group: "default", shard: 1 }
+        "/status": { ...host, sections: { shards } },
+        "/lookup/entity": { type: "Room", group: "default", shard: 1 }
       })
       assert.deepStrictEqual([code, out], [0, "Room/lobby belongs to a  shard 1 of the group default"])
     }))
@@ -181,7 +181,7 @@ describe("with other servers", () => {
       yield* Effect.addFinalizer(() => Effect.sync(() => Object.assign(process.stdout, { columns })))
       process.stdout.columns = 60
       const url = yield* serveJson(documentOf("a", undefined, { metadata: { role: "worker", owner: "team shop" } }))
-      assert.match((yield* run("members", "--url", url)).out, /LEASES\na .*\n {2}role=worker\n {2}owner="team shop"$/)
+      assert.match((yield* run("members", "--url", url)).out, /UPTIME\na .*\n {2}role=worker\n {2}owner="team shop"$/)
     }))
 
   const unusable: Record<string, [Http.RequestListener, reason: string, timeout?: string]> = {
@@ -211,7 +211,7 @@ describe("with other servers", () => {
           nested: { [text]: [text] },
           ...Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`section${index}`, "value"]))
         },
-        leases: [{ name: text, token: 1 }],
+        sections: { leases: [{ name: text, token: 1 }] },
         problems: [{ kind: text, severity: "Error", nodes: [text], message: text, remedy: text }]
       })
       const urls = [yield* serveJson(document), yield* serve((_, response) => response.writeHead(403).end(text))]

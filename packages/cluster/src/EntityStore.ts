@@ -28,13 +28,15 @@
  * @stability unstable
  * @since 0.1.0
  */
+import { LocalMachine } from "@effect-gossip/core/AddOn"
 import { type GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
-import { fail, LocalMachine, Names } from "@effect-gossip/core/internal"
 import { Status } from "@effect-gossip/core/node/Status"
+import { Names } from "@effect-gossip/lease/internal"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { SqlClient } from "effect/sql/SqlClient"
+import { fail } from "./internal/invalidOption.ts"
 import * as Choice from "./internal/store/choice.ts"
 import type { EntityStoreError, Operations } from "./internal/store/contract.ts"
 import * as MemoryStore from "./internal/store/memoryStore.ts"
@@ -139,7 +141,7 @@ export const layerSqlWith = (
  * ```ts import.meta.vitest check
  * import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
  * import { Gossip } from "@effect-gossip/core"
- * import { NodeGossip } from "@effect-gossip/node"
+ * import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
  * import * as PgClient from "@effect/sql-pg/PgClient"
  * import { Config, Layer } from "effect"
  * import type { Sharding } from "effect/cluster"
@@ -149,7 +151,7 @@ export const layerSqlWith = (
  * const Main = Carts.pipe(
  *   Layer.provide(EntityStore.layerSql),
  *   Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
- *   Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })),
+ *   Gossip.provideNode(LeaseNode.layer({ cluster: "shop" })),
  *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
  * )
  * ```

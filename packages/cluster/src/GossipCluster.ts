@@ -12,7 +12,7 @@
  * ```ts import.meta.vitest check
  * import { GossipCluster } from "@effect-gossip/cluster"
  * import { Gossip } from "@effect-gossip/core"
- * import { NodeGossip } from "@effect-gossip/node"
+ * import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
  * import * as PgClient from "@effect/sql-pg/PgClient"
  * import { Config, Layer } from "effect"
  * import type { Sharding } from "effect/cluster"
@@ -21,7 +21,7 @@
  *
  * const Main = Entities.pipe(
  *   Layer.provideMerge(GossipCluster.layer({ storage: "sql" })),
- *   Gossip.provideNode(NodeGossip.layer({ cluster: "shop" })),
+ *   Gossip.provideNode(LeaseNode.layer({ cluster: "shop" })),
  *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
  * )
  * ```
@@ -31,10 +31,11 @@
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import { type GaveUp, type GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
-import { fail } from "@effect-gossip/core/internal"
+import { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import type * as Presence from "@effect-gossip/core/presence/Presence"
 import type { OpenError } from "@effect-gossip/core/replication/Replication"
 import type { EndpointTaken, MemberRpcError } from "@effect-gossip/core/rpc/MemberRpc"
+import { belongsToOtherNode } from "@effect-gossip/lease/internal"
 import * as Lease from "@effect-gossip/lease/Lease"
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import type * as Runners from "effect/cluster/Runners"
@@ -49,6 +50,7 @@ import * as Option from "effect/Option"
 import type { SqlClient } from "effect/sql/SqlClient"
 import * as Stream from "effect/Stream"
 import * as ClusterStatus from "./ClusterStatus.ts"
+import { fail } from "./internal/invalidOption.ts"
 import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
 import * as ProvidedStorage from "./internal/shards/database/providedStorage.ts"
 import * as SqlDatabase from "./internal/shards/database/sqlDatabase.ts"
@@ -139,10 +141,11 @@ type FailsWith<E> = Layer.Layer<never, StartError | E, unknown>
  * Uses the `Lease` service in the context, or else builds one. A provided `Lease` is preferred, because it can use
  * another store than the one that a new `Lease.layer` would find.
  */
-const providedOrNewLease = Layer.unwrap(Effect.map(
-  Effect.serviceOption(Lease.Lease),
-  Option.match({ onNone: () => Lease.layer(), onSome: (lease) => Layer.succeed(Lease.Lease, lease) })
-))
+const providedOrNewLease = Layer.unwrap(Effect.gen(function*() {
+  const provided = Option.getOrUndefined(yield* Effect.serviceOption(Lease.Lease))
+  const isUsable = provided !== undefined && !belongsToOtherNode(provided, yield* LocalNode)
+  return isUsable ? Layer.succeed(Lease.Lease, provided) : Lease.layer()
+}))
 
 /** Fails if the application provides a storage that the option `storage` would replace. */
 const refuseIgnoredStorage = Effect.fnUntraced(function*(storage: string) {

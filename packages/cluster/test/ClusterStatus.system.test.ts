@@ -1,5 +1,6 @@
 /** The status and the log of runners. */
 import { Overview, Status, Swim } from "@effect-gossip/core"
+import { AddOns } from "@effect-gossip/dashboard/internal"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Logger } from "effect"
@@ -34,10 +35,35 @@ it("the documents list each shard once, and neither its lease nor its entities",
       yield* sim.on("n0", visitAll)
       yield* sim.advance("2 seconds")
       const documents = (yield* observe(sim)).reports.map(({ document }) => document)
-      const hosted = documents.flatMap(({ shards }) => shards[0]!.hosted)
+      const hosted = documents.flatMap((document) => AddOns.shardsOf(document)[0]!.hosted)
       assert.sameMembers(hosted, Array.from({ length: 30 }, (_, index) => index + 1))
       for (const { events } of documents) assert.include(events.map(({ kind }) => kind), "ShardsMoved")
       assert.notMatch(JSON.stringify(documents), /room-|machine-id|default:\d/)
+    })
+  ))
+
+it("the comparison finds shards with two owners, unless they have just moved", () =>
+  run(
+    Effect.fnUntraced(function*(sim) {
+      // A second runner with the same shards is imitated by a copy of the first runner's document.
+      const findOwners = Effect.map(observe(sim), ({ reports }) => {
+        const twin = { ...reports[0]!, document: { ...reports[0]!.document, name: "twin" } }
+        return Overview.compare([...reports, twin]).problems.find(({ kind }) => kind === "ShardsWithTwoOwners")?.nodes
+      })
+      yield* sim.advance("2 seconds")
+      assert.isUndefined(yield* findOwners)
+      yield* sim.advance("15 seconds")
+      assert.deepStrictEqual(yield* findOwners, ["n0", "twin"])
+    })
+  ))
+
+it("the comparison lists shards without an owner after their cause", () =>
+  run(
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.inject(Fault.storeOutage({ store: "leases", mode: "refuse" }))
+      yield* sim.advance("20 seconds")
+      const { problems } = yield* observe(sim)
+      assert.deepStrictEqual(problems.map(({ kind }) => kind), ["LeaseStoreFails", "ShardsWithoutOwner"])
     })
   ))
 

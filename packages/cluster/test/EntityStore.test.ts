@@ -1,6 +1,7 @@
 import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
-import { LocalMachine } from "@effect-gossip/core/internal"
-import { Fault, SimulatedLeaseStore } from "@effect-gossip/testkit"
+import { LocalMachine } from "@effect-gossip/core/AddOn"
+import { Fault } from "@effect-gossip/testkit"
+import { Links } from "@effect-gossip/testkit/SimulatedStore"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe, it, vi } from "@effect/vitest"
@@ -35,9 +36,9 @@ suite(
   Effect.zipWith(
     memory,
     StoreServer.make(),
-    (server, { linkToEntities }) =>
+    (server, { connect }) =>
       Layer.effect(EntityStore.EntityStore, SimulatedStore.connect).pipe(
-        Layer.provide([server, Layer.effect(SimulatedLeaseStore.EntityStoreLink, linkToEntities("any"))])
+        Layer.provide([server, Layer.effect(Links, connect("any"))])
       )
   )
 )

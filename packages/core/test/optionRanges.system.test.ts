@@ -1,3 +1,4 @@
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Cause from "effect/Cause"
@@ -58,7 +59,7 @@ const presence = (options: object = {}) => {
 
 const cronJob = (options: object) => {
   const job = Lease.Lease.use((lease) => Effect.timeoutOption(lease.cron("job", "0 * * * *", Effect.void, options), 1))
-  return Layer.provide(Layer.effectDiscard(job), Lease.layer())
+  return Layer.provide(Layer.effectDiscard(job), LeaseTest.layer())
 }
 
 /** Starts a node. Returns the error, or `undefined` if the node has started. */
@@ -80,7 +81,7 @@ describe("a node starts with each value in the range of an option, or the error 
     })
 
   // The features run too, because an option of the node can conflict with their defaults.
-  const features = Layer.mergeAll(topic(), map(), crdt(), presence(), Lease.layer())
+  const features = Layer.mergeAll(topic(), map(), crdt(), presence(), LeaseTest.layer())
   check("the node", Gossip.Options, (gossip) => ({ gossip, layer: features }))
 
   const parts = { Swim, Heartbeat, ClusterBus, DirectMail, DirectMailWithRepair, PushThenPull, RumorMongering }
@@ -98,6 +99,6 @@ describe("a node starts with each value in the range of an option, or the error 
   check("a map", MapOptions, (options) => ({ layer: map(options) }))
   check("a CRDT", CrdtOptions, (options) => ({ layer: crdt(options) }))
   check("presence", PresenceOptions, (options) => ({ layer: presence(options) }))
-  check("leases", Lease.Options, (options) => ({ layer: Lease.layer(options) }))
+  check("leases", Lease.Options, (options) => ({ layer: LeaseTest.layer(options) }))
   check("a cron job", Lease.CronOptions, (options) => ({ layer: cronJob(options) }))
 })

@@ -22,9 +22,8 @@ export const report = (name: string, tick: number, fields: Partial<Status.Docume
     connections: [],
     topics: [],
     collections: [],
-    leases: [],
-    shards: [],
-    entities: [],
+    agreements: [],
+    claims: [],
     stalls: [],
     events: [],
     propagation: [],
@@ -102,14 +101,14 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
           lag: 980
         }
       ],
-      leases: index < 2 ? [{ name: ["daily-report", "mailer"][index]!, token: 1_806_864_191_521 + index }] : [],
-      shards: [{
-        group: "default",
-        total: 300,
-        hosted: range(300).map((id) => id + 1).filter((id) => hostOf(id) === index)
-      }],
-      entities: [
-        {
+      sections: {
+        leases: index < 2 ? [{ name: ["daily-report", "mailer"][index]!, token: 1_806_864_191_521 + index }] : [],
+        shards: [{
+          group: "default",
+          total: 300,
+          hosted: range(300).map((id) => id + 1).filter((id) => hostOf(id) === index)
+        }],
+        "entities/Cart": {
           type: "Cart",
           active: 412 + 37 * index,
           commits: counter(45),
@@ -117,7 +116,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
           overdueTimers: 0,
           refusedWrites: 0
         },
-        {
+        "entities/Order": {
           type: "Order",
           active: 58 + 5 * index,
           commits: counter(6),
@@ -125,7 +124,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
           overdueTimers: silent.length * 3,
           refusedWrites: index === 2 ? silent.length : 0
         }
-      ],
+      },
       events: all.slice(0, 40).flatMap((member) => {
         const node = nameOf(member)
         const status = member === index ? "Alive" : sees(index, member)
@@ -232,17 +231,19 @@ export const overviews = {
       cluster: hostileText,
       startedAt: -1e300,
       settings: { [hostileText]: hostileText },
-      sections: { [hostileText]: [hostileText] },
-      leases: [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],
-      shards: [{ group: hostileText, total: Number.MAX_SAFE_INTEGER, hosted: [-1, 5, 5] }],
-      entities: [1e300, -1e300].map((commitMillis) => ({
-        type: hostileText,
-        active: Number.MAX_SAFE_INTEGER,
-        commits: 1,
-        commitMillis,
-        overdueTimers: Number.MAX_SAFE_INTEGER,
-        refusedWrites: -1
-      })),
+      sections: {
+        [hostileText]: [hostileText],
+        leases: [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],
+        shards: [{ group: hostileText, total: Number.MAX_SAFE_INTEGER, hosted: [-1, 5, 5] }],
+        ...Object.fromEntries([1e300, -1e300].map((commitMillis) => [`entities/${commitMillis}`, {
+          type: hostileText,
+          active: Number.MAX_SAFE_INTEGER,
+          commits: 1,
+          commitMillis,
+          overdueTimers: Number.MAX_SAFE_INTEGER,
+          refusedWrites: -1
+        }]))
+      },
       events: [1e300, -1e300, start].map((at) => ({
         at,
         kind: "constructor",

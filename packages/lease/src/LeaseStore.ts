@@ -4,7 +4,7 @@
  * **When to use**
  *
  * Use `SqlLeaseStore` or `KubernetesLeaseStore` in an application. Implement this service to keep leases in another
- * system, and check the implementation with `LeaseStoreSuite` from the testkit.
+ * system, and check the implementation with `LeaseStoreSuite`.
  *
  * @since 0.1.0
  */

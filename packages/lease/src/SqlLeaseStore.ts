@@ -3,8 +3,8 @@
  *
  * @since 0.1.0
  */
+import { layerPart, OptionSchema, secretBytes } from "@effect-gossip/core/AddOn"
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
-import { layerPart, OptionSchema, secretBytes } from "@effect-gossip/core/internal"
 import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"

@@ -3,7 +3,7 @@
  *
  * @since 0.1.0
  */
-import { describe } from "@effect-gossip/core/internal"
+import { describeError } from "@effect-gossip/core/AddOn"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -24,19 +24,27 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 }
 
 /**
- * The program uses leases, but its node has no lease store. Set `GOSSIP_DATABASE_URL`, or in Kubernetes
- * `GOSSIP_LEASE_STORE=kubernetes`. If you provide a `SqlClient` to the node, set `GOSSIP_LEASE_STORE=sql` instead.
+ * The program uses leases, but its node has no lease store. Start the node with `LeaseNode.layer`. On several machines,
+ * also set `GOSSIP_DATABASE_URL`, or in Kubernetes `GOSSIP_LEASE_STORE=kubernetes`. If you provide a `SqlClient` to the
+ * node, set `GOSSIP_LEASE_STORE=sql` instead. In a simulation, provide `LeaseTest.layerStore`.
  *
  * @category errors
  * @since 0.1.0
  */
-export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {}) {
+export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {
+  /** How the node was started: by `LeaseNode.layer`, by the simulator, or in another way. */
+  node: Schema.Literals(["LeaseNode", "simulated", "plain"])
+}) {
   override get message() {
-    return "this program uses leases, which need a store that all nodes share. "
-      + "With NodeGossip.layer, set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, "
-      + "or set GOSSIP_LEASE_STORE to kubernetes, or to sql if you provide a SqlClient to the node. "
-      + "You can also provide a LeaseStore. "
-      + "In a test, give all nodes the same LeaseStore.layerMemory"
+    const remedies = {
+      LeaseNode:
+        "Set GOSSIP_DATABASE_URL to the URL of a PostgreSQL database, or set GOSSIP_LEASE_STORE to kubernetes, "
+        + "or to sql if you provide a SqlClient to the node. You can also provide a LeaseStore",
+      simulated: "In a simulation, provide LeaseTest.layerStore from @effect-gossip/lease/LeaseTest to your layer",
+      plain: "Start the node with LeaseNode.layer from @effect-gossip/lease/LeaseNode instead of NodeGossip.layer, "
+        + "or provide a LeaseStore. In a test, give all nodes the same LeaseStore.layerMemory"
+    }
+    return `this program uses leases, which need a store that all nodes share. ${remedies[this.node]}`
   }
 }
 
@@ -72,7 +80,7 @@ export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("Le
   isOutage: Schema.optionalKey(Schema.Boolean)
 }) {
   override get message() {
-    return `the operation ${this.operation} of the lease store failed: ${describe(this.cause)}`
+    return `the operation ${this.operation} of the lease store failed: ${describeError(this.cause)}`
   }
 }
 

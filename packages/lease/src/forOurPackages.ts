@@ -5,8 +5,14 @@
  *
  * @since 0.1.0
  */
+export { monotonicMillis } from "./internal/monotonicTime.ts"
+export * as Names from "./internal/names.ts"
+export { NodeDatabase } from "./internal/nodeDatabase.ts"
 export { NodeLeases } from "./internal/nodeLeases.ts"
+export { belongsToOtherNode } from "./internal/oneLeaseService.ts"
 export { OnJobAccepted } from "./internal/onJobAccepted.ts"
 export * as PostgresFailover from "./internal/store/postgresFailover.ts"
 export * as SqlColumns from "./internal/store/sqlColumns.ts"
 export * as SqlConnections from "./internal/store/sqlConnections.ts"
+export type { FormatVersion } from "./internal/store/storedRecords.ts"
+export * as StoredRecords from "./internal/store/storedRecords.ts"

@@ -1,4 +1,5 @@
 import * as Lease from "@effect-gossip/lease/Lease"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -10,7 +11,7 @@ import * as Stream from "effect/Stream"
 type Sim = Simulation.Simulation<Lease.Lease>
 
 const simulate = <A, E>(program: (sim: Sim) => Effect.Effect<A, E>): A =>
-  Simulation.runUnsafe({ nodes: 5, layer: Lease.layer() }, (sim) =>
+  Simulation.runUnsafe({ nodes: 5, layer: LeaseTest.layer() }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "3 seconds" })
       return yield* program(sim)
@@ -154,7 +155,7 @@ describe("Lease", () => {
 
   it("refuses invalid options and names", () => {
     const problem = (options: Lease.Options) =>
-      String(Simulation.run({ nodes: 1, layer: Lease.layer(options) }, () => Effect.void))
+      String(Simulation.run({ nodes: 1, layer: LeaseTest.layer(options) }, () => Effect.void))
     assert.include(problem({ duration: "1 millis" }), "duration")
     simulate((sim) =>
       Effect.gen(function*() {

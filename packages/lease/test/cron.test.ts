@@ -1,4 +1,5 @@
 import * as Lease from "@effect-gossip/lease/Lease"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -23,7 +24,7 @@ const runsOf = (
       times.push(DateTime.toEpochMillis(scheduledAt) / 1000 % 86_400)
       return work
     })
-    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), Lease.layer())
+    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), LeaseTest.layer())
   }
   Simulation.runUnsafe(
     { nodes, gossip: { seeds: nodes }, layer },
@@ -37,7 +38,7 @@ describe("Lease.cron", () => {
     const runners: Array<string> = []
     const job = (name: string) => Lease.cron("job", "*/20 * * * * *", Effect.sync(() => runners.push(name)))
     Simulation.runUnsafe(
-      { nodes: 4, layer: Lease.layer(), gossip: { seeds: ["n0", "n1"] }, faults: [Fault.missingLink("n0", "n3")] },
+      { nodes: 4, layer: LeaseTest.layer(), gossip: { seeds: ["n0", "n1"] }, faults: [Fault.missingLink("n0", "n3")] },
       Effect.fnUntraced(function*(sim) {
         for (const name of ["n3", "n0"]) {
           yield* sim.on(name, Effect.forkScoped(job(name)))
@@ -119,7 +120,7 @@ describe("Lease.cron", () => {
 
   it.each(["every day", "0 0 30 2 *"])("fails for the schedule %s", (schedule) => {
     const { reason } = Simulation.runUnsafe(
-      { nodes: 1, layer: Lease.layer() },
+      { nodes: 1, layer: LeaseTest.layer() },
       (sim) => sim.on("n0", Effect.flip(Lease.cron("report", schedule, Effect.void)))
     )
     assert.strictEqual(reason._tag, "InvalidOption")

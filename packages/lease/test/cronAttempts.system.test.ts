@@ -1,6 +1,7 @@
 /** Scheduled jobs whose runs do not finish, and jobs whose schedule changes. */
 import { Address, Gossip, MemoryTransport, Overview, Status, Swim } from "@effect-gossip/core"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"
@@ -56,7 +57,7 @@ const simulate = (
       if (kind !== "computes") yield* Effect.sleep("1 second")
     })
     const job = Lease.cron("report", typeof schedule === "string" ? schedule : schedule(info), run, options)
-    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), Lease.layer())
+    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), LeaseTest.layer())
   }
   Simulation.runUnsafe({ nodes, gossip: { seeds }, layer }, (sim) =>
     Effect.gen(function*() {
@@ -251,7 +252,7 @@ describe("Lease.cron on two nodes", () => {
         Effect.gen(function*() {
           const outer = yield* Effect.scope
           const useLeases = Effect.andThen(Effect.forkIn(job, outer), Effect.sleep("12 seconds"))
-          yield* Effect.replicateEffect(Effect.provide(useLeases, Lease.layer()), 2)
+          yield* Effect.replicateEffect(Effect.provide(useLeases, LeaseTest.layer()), 2)
         })
       ))
     assert.strictEqual(starts, 2)
@@ -278,7 +279,7 @@ describe("Lease.cron on two nodes", () => {
 
   it("fails for a number of attempts below 1", () => {
     const { reason } = Simulation.runUnsafe(
-      { nodes: 1, layer: Lease.layer() },
+      { nodes: 1, layer: LeaseTest.layer() },
       (sim) => sim.on("n0", Effect.flip(Lease.cron("report", "* * * * *", Effect.void, { maxAttempts: 0 })))
     )
     assert.strictEqual(reason._tag, "InvalidOption")

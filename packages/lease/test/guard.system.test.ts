@@ -1,7 +1,8 @@
 import { Status } from "@effect-gossip/core"
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
-import { Fault, Invariant, Operation, Simulation } from "@effect-gossip/testkit"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
+import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -12,9 +13,9 @@ import { scaled } from "../../core/test/support/scale.ts"
 const blue = ["n0", "n1", "n2"]
 const green = blue.map((name) => `${name}.1`)
 const duration = 1000
-const store = () => Lease.layer({ duration })
+const store = () => LeaseTest.layer({ duration })
 const otherStore = () =>
-  Layer.provide(store(), Layer.succeed(LeaseStore.LeaseStore, Effect.runSync(LeaseStore.makeMemory)))
+  Layer.provide(Lease.layer({ duration }), Layer.succeed(LeaseStore.LeaseStore, Effect.runSync(LeaseStore.makeMemory)))
 
 const Job = Layer.effectDiscard(Effect.forkScoped(Effect.forever(Effect.ignore(Lease.withLease("job", Effect.never)))))
 const holds = Lease.Lease.useSync((lease) => lease.holds("job"))
@@ -29,7 +30,7 @@ describe("new nodes with another store", () => {
       hosts: { service: ({ running }) => running },
       gossip: { seeds: ["service"] },
       layer: ({ name }) => Layer.provideMerge(Job, blue.includes(name) ? before : after),
-      invariants: [Invariant.leases],
+      invariants: [LeaseTest.oneHolder],
       checkEvery: "50 millis"
     }
   }
@@ -94,7 +95,7 @@ it("finds a rival through a seed that has found it", () => {
     hosts: { first: ({ running }) => running.filter((name) => name === green[0]) },
     gossip: ({ name }) => ({ seeds: [green.indexOf(name) > 0 ? "first" : "n0"] }),
     layer: ({ name }) => Layer.provideMerge(Job, blue.includes(name) ? store() : other),
-    invariants: [Invariant.leases]
+    invariants: [LeaseTest.oneHolder]
   }, (sim) => Effect.all([sim.advance(2000), Effect.forEach(green, sim.join), sim.advance(4000)]))
 })
 

@@ -1,5 +1,6 @@
 import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as ConfigProvider from "effect/ConfigProvider"
@@ -14,7 +15,15 @@ const layer = (duration = 3000) => Lease.layer({ duration })
 
 describe("Lease.layer", () => {
   const onNode = <A, E>(effect: Effect.Effect<A, E, Simulation.Services | Lease.Lease>) =>
-    Simulation.runUnsafe({ nodes: 3, layer: layer() }, (sim) => sim.on("n0", effect))
+    Simulation.runUnsafe(
+      { nodes: 3, layer: Layer.provideMerge(layer(), LeaseTest.layerStore) },
+      (sim) => sim.on("n0", effect)
+    )
+
+  it("names LeaseTest if a simulated node has no store", () => {
+    const error = Simulation.runUnsafe({ nodes: 1 }, (sim) => sim.on("n0", Effect.flip(Layer.build(layer()))))
+    assert.include(error.message, "LeaseTest")
+  })
 
   it("shares its service with an equal layer, and outlives it", () =>
     onNode(Effect.gen(function*() {
@@ -23,7 +32,7 @@ describe("Lease.layer", () => {
     })))
 
   it("takes its missing options from the service of the node", () =>
-    Simulation.runUnsafe({ nodes: 1, layer: layer(5000) }, (sim) =>
+    Simulation.runUnsafe({ nodes: 1, layer: Layer.provideMerge(layer(5000), LeaseTest.layerStore) }, (sim) =>
       sim.on(
         "n0",
         Effect.gen(function*() {
@@ -34,7 +43,7 @@ describe("Lease.layer", () => {
       )))
 
   it("gets a working service while the last one closes", () =>
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runUnsafe({ nodes: 1, layer: LeaseTest.layerStore }, (sim) =>
       sim.on(
         "n0",
         Effect.gen(function*() {

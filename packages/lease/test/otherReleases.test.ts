@@ -1,6 +1,7 @@
 /** The records in a lease store that another release has written, or will read. */
 import { Swim } from "@effect-gossip/core"
 import { Lease, LeaseStore, StoreDiscovery } from "@effect-gossip/lease"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, expect, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -12,11 +13,15 @@ import { LeaseTable } from "../src/internal/store/leaseTable.ts"
 import { decodeSession } from "../src/internal/store/sessionRecord.ts"
 import { leaseFormats } from "./formats/versions.ts"
 
-type Sim = Simulation.Simulation<Lease.Lease>
+type Sim = Simulation.Simulation<Lease.Lease | LeaseStore.LeaseStore>
 
 const simulate = (nodes: number, program: (sim: Sim) => Effect.fn.Return<void, Error>) =>
   Simulation.runUnsafe(
-    { nodes, layer: Lease.layer(), parts: Layer.merge(Swim.layer(), StoreDiscovery.layer) },
+    {
+      nodes,
+      layer: LeaseTest.layer(),
+      parts: Layer.merge(Swim.layer(), Layer.provide(StoreDiscovery.layer, LeaseTest.layerStore))
+    },
     (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
   )
 

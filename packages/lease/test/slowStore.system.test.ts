@@ -2,7 +2,8 @@ import { Status, Swim } from "@effect-gossip/core"
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import { Lease, StoreDiscovery } from "@effect-gossip/lease"
 import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
-import { Fault, Invariant, Simulation } from "@effect-gossip/testkit"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
+import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
@@ -23,7 +24,7 @@ const slowStore = (latency: () => number) => {
       compareAndSet: (...write) => slow(store.compareAndSet(...write)),
       delete: (key, expected) => slow(store.delete(key, expected))
     }))
-  )
+  ).pipe(Layer.provide(LeaseTest.layerStore))
 }
 
 type Sim = Simulation.Simulation<Lease.Lease>
@@ -33,7 +34,7 @@ const simulate = (latency: () => number, program: (sim: Sim) => Effect.fn.Return
   Simulation.runUnsafe({
     nodes: 2,
     layer: Layer.provide(Lease.layer(), slowStore(latency)),
-    invariants: [Invariant.leases],
+    invariants: [LeaseTest.oneHolder],
     ...options
   }, (sim) => Effect.gen(() => program(sim)))
 

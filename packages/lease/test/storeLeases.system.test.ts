@@ -1,5 +1,5 @@
 import * as Lease from "@effect-gossip/lease/Lease"
-import * as Invariant from "@effect-gossip/testkit/Invariant"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -9,7 +9,7 @@ type Options = Partial<Simulation.Options<Lease.Lease, Error>>
 
 const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>, options?: Options) =>
   Simulation.runUnsafe(
-    { nodes: 3, layer: Lease.layer(), invariants: [Invariant.leases], ...options },
+    { nodes: 3, layer: LeaseTest.layer(), invariants: [LeaseTest.oneHolder], ...options },
     (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
   )
 

@@ -1,6 +1,7 @@
 /** A search for two holders of a lease in a store, and for a lease that stays without a holder. */
 import * as Lease from "@effect-gossip/lease/Lease"
 import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import * as Operation from "@effect-gossip/testkit/Operation"
@@ -67,9 +68,10 @@ const explore = (seeds: number, bounds: Fault.Bounds, changeStore?: (store: Stor
     ),
     layer: Layer.effectDiscard(Effect.forEach(names, (name) => Effect.forkScoped(work(name)))).pipe(
       Layer.provideMerge(Lease.layer({ duration: "1 second" })),
-      Layer.provide(Layer.effect(LeaseStore, LeaseStore.useSync((store) => ({ ...store, ...changeStore?.(store) }))))
+      Layer.provide(Layer.effect(LeaseStore, LeaseStore.useSync((store) => ({ ...store, ...changeStore?.(store) })))),
+      Layer.provide(LeaseTest.layerStore)
     ),
-    invariants: [Invariant.leases, isHeldAgain],
+    invariants: [LeaseTest.oneHolder, isHeldAgain],
     checkEvery: "20 millis",
     settle: "6 seconds",
     maxShrinks: 0
@@ -117,7 +119,8 @@ const layerTasks = (
   Layer.effectDiscard(Effect.forEach(tasks, (task) => Effect.forkScoped(Effect.ignore(task)))).pipe(
     Layer.provideMerge(
       Layer.provide(Lease.layer({ duration: "1 second" }), Layer.effect(LeaseStore, LeaseStore.useSync(spy)))
-    )
+    ),
+    Layer.provide(LeaseTest.layerStore)
   )
 
 const exploreLosses = (seeds: number) => {
@@ -136,9 +139,12 @@ const exploreLosses = (seeds: number) => {
     })
     return { ...store, list }
   }
-  const oneHolder = Invariant.watching<Lease.Lease>(Invariant.leases.name, (sim) => {
+  const oneHolder = Invariant.watching<Lease.Lease>(LeaseTest.oneHolder.name, (sim) => {
     run = { hasHadTable: false, isExcused: false, now: sim.now }
-    return Effect.map(Invariant.leases.watch(sim), (check) => Effect.suspend(() => run.isExcused ? Effect.void : check))
+    return Effect.map(
+      LeaseTest.oneHolder.watch(sim),
+      (check) => Effect.suspend(() => run.isExcused ? Effect.void : check)
+    )
   })
   const loseSoon = Effect.gen(function*() {
     yield* Effect.sleep(yield* Random.nextBetween(1000, 10_000))
@@ -196,7 +202,7 @@ it("a finished run is never due again while other jobs come and go", { timeout: 
     seeds: scaled(1, 100),
     faults: faultsFromTheStart,
     layer: layerTasks([Lease.cron("invoices", "3 * * * * *", Effect.void), reminders], spy),
-    invariants: [Invariant.leases, staysFinished],
+    invariants: [LeaseTest.oneHolder, staysFinished],
     settle: "3 seconds",
     maxShrinks: 0
   })

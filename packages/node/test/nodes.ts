@@ -1,5 +1,6 @@
 /** Runs nodes of `NodeGossip.layer` in the process of a test. */
-import { Membership, Readiness } from "@effect-gossip/core"
+import { Membership, Readiness, Transport } from "@effect-gossip/core"
+import { UdpTransport } from "@effect-gossip/transport-udp"
 import { ConfigProvider, Context, Effect, Exit, Layer, Logger, Scope } from "effect"
 import * as Fs from "node:fs"
 import * as Os from "node:os"
@@ -34,3 +35,9 @@ export const start = Effect.fnUntraced(function*<A, E>(
 /** Returns the message with which a layer refuses to start. */
 export const refusal = <A, E extends { readonly message: string }>(...args: Parameters<typeof start<A, E>>) =>
   Effect.match(start(...args), { onFailure: ({ message }) => message, onSuccess: () => "the node has started" })
+
+/** A transport on loopback that claims to be open to the network. */
+export const OnNetwork = Layer.effect(
+  Transport.Transport,
+  Effect.map(UdpTransport.make({ host: "127.0.0.1", port: 0 }), (inner) => ({ ...inner, reach: "network" as const }))
+)

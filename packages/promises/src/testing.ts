@@ -37,6 +37,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Cause from "effect/Cause"
@@ -196,7 +197,7 @@ export const simulate = async <const Names extends ReadonlyArray<string>>(
       nodes: options.nodes,
       seed,
       gossip: () => ({ seeds }),
-      layer: Features.layer(maps),
+      layer: Layer.provideMerge(Features.layer(maps), LeaseTest.layerStore),
       allowDefects: options.allowDefects,
       minimumLogLevel: "Info"
     }))

@@ -19,7 +19,7 @@
  * @stability unstable
  * @since 0.1.0
  */
-import { OptionSchema } from "@effect-gossip/core/internal"
+import { OptionSchema } from "@effect-gossip/core/AddOn"
 import type { Membership } from "@effect-gossip/core/membership/Membership"
 import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import { Readiness } from "@effect-gossip/core/node/Readiness"

@@ -38,8 +38,8 @@ import * as FaultGenerator from "./internal/faults/faultGenerator.ts"
 import * as FaultText from "./internal/faults/faultText.ts"
 import * as Latencies from "./internal/network/latencies.ts"
 import * as Operation from "./Operation.ts"
-import { OutageMode, Store } from "./SimulatedLeaseStore.ts"
 import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
+import { OutageMode } from "./SimulatedStore.ts"
 
 // -----------------------------------------------------------------------------
 // schemas
@@ -201,11 +201,11 @@ const Disk = Schema.TaggedStruct("Disk", {
   reads: Schema.optionalKey(Probability)
 })
 
-/** The stores of leases and durable entities are not available. See {@link storeOutage}. */
+/** The stores outside the cluster are not available. See {@link storeOutage}. */
 const StoreOutage = Schema.TaggedStruct("StoreOutage", {
   ...lasting,
   group: Schema.optionalKey(Group),
-  store: Schema.optionalKey(Store),
+  store: Schema.optionalKey(Schema.String),
   mode: OutageMode,
   by: Schema.optionalKey(Millis)
 })
@@ -587,8 +587,8 @@ export const disk = (
 })
 
 /**
- * Makes the stores of leases and durable entities unavailable, for all nodes or for a group. With `store`, the outage
- * affects only one of them. `SimulatedLeaseStore.OutageMode` describes the modes. Default: `stall`. In the mode `late`,
+ * Makes the stores outside the cluster unavailable, for all nodes or for a group. With `store`, the outage
+ * affects only one of them. `SimulatedStore.OutageMode` describes the modes. Default: `stall`. In the mode `late`,
  * each answer is late by the duration `by`. Default: 1 s.
  *
  * @category constructors
@@ -597,7 +597,7 @@ export const disk = (
 export const storeOutage = (
   options?: Period & {
     readonly group?: Group | undefined
-    readonly store?: Store | undefined
+    readonly store?: string | undefined
     readonly mode?: OutageMode | undefined
     readonly by?: Duration.Input | undefined
   }
@@ -622,11 +622,11 @@ export const storeOutage = (
 export interface Bounds {
   /**
    * Kinds of faults. Three more names select special cases. `MissingLink` generates a {@link missingLink}. `Spoofing`
-   * generates an attack: a {@link link} fault that forges source addresses. `EntityStoreOutage` generates a
-   * {@link storeOutage} that affects only the store of durable entities. All kinds are equally frequent, except that
-   * `Crash` and `Kill` together count as one kind. Default: all kinds except `Spoofing` and `EntityStoreOutage`.
+   * generates an attack: a {@link link} fault that forges source addresses. `StoreOutage:orders` generates a
+   * {@link storeOutage} that affects only the store `orders`. All kinds are equally frequent, except that
+   * `Crash` and `Kill` together count as one kind. Default: all kinds except `Spoofing`.
    */
-  readonly kinds?: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | "EntityStoreOutage"> | undefined
+  readonly kinds?: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | `StoreOutage:${string}`> | undefined
   /**
    * Kinds of operations, such as `Operation.kinds`. Each schedule then also has operations, which affect all nodes.
    * Deploys and restarts install version 1 or 2. Scaling chooses between one node and twice the initial number of
@@ -716,6 +716,13 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
   const moves = bounds?.moves ?? defaultBounds.moves
   const drawn = bounds?.kinds ?? [...kinds, "MissingLink" as const].filter((kind) => moves || kind !== "Join")
   check("kinds", drawn.length > 0, "expected at least one")
+  const known: ReadonlyArray<string> = [...kinds, "MissingLink", "Spoofing"]
+  const wrongKind = drawn.find((kind) => !known.includes(kind) && !kind.startsWith("StoreOutage:"))
+  check(
+    "kinds",
+    wrongKind === undefined,
+    `expected some of ${known.join(", ")} or StoreOutage:NAME, received ${wrongKind}`
+  )
   const minFaults = bounds?.minFaults ?? defaultBounds.minFaults
   const maxFaults = bounds?.maxFaults ?? Math.max(minFaults, defaultBounds.maxFaults)
   check("minFaults", isCount(minFaults, 0), `expected a whole number from 0 to 1000, received ${minFaults}`)

@@ -149,7 +149,7 @@ export interface RolloutOptions extends DeployOptions {
   readonly startup?: Duration.Input | undefined
   /**
    * A firewall separates the new processes from the old ones, from the start of the deploy until `for` has passed or
-   * the deploy has ended. It blocks one `protocol`, or by default both. All nodes still reach the lease store.
+   * the deploy has ended. It blocks one `protocol`, or by default both. All nodes still reach their stores.
    * Observers and timelines see the firewall as a fault of the kind `Partition` or `Block`. Default: no firewall.
    */
   readonly cutOff?: { readonly for: Duration.Input; readonly protocol?: "UDP" | "TCP" | undefined } | undefined

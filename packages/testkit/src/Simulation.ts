@@ -38,7 +38,6 @@ import type * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/membership/Membership"
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import type { Transport, TransportError } from "@effect-gossip/core/transport/Transport"
-import type { LeaseStore } from "@effect-gossip/lease/LeaseStore"
 import * as Arbitrary from "effect/Arbitrary"
 import type * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -68,8 +67,8 @@ import * as Timing from "./internal/virtualTime/timing.ts"
 import type { Invariant } from "./Invariant.ts"
 import * as Operation from "./Operation.ts"
 import type { SimulatedDisk } from "./SimulatedDisk.ts"
-import type { EntityStoreLink } from "./SimulatedLeaseStore.ts"
 import * as SimulatedNetwork from "./SimulatedNetwork.ts"
+import type { Links } from "./SimulatedStore.ts"
 import type { SimulationEvent } from "./SimulationEvent.ts"
 import type { Timeline } from "./Timeline.ts"
 import * as VirtualTime from "./VirtualTime.ts"
@@ -143,7 +142,7 @@ export interface Options<R = never, E = never> {
 export type Parts = Layer.Layer<
   never,
   GossipError | TransportError,
-  Transport | LeaseStore | KeyValueStore.KeyValueStore
+  Transport | KeyValueStore.KeyValueStore | Links | Nodes.SharedLayers
 >
 
 /**
@@ -253,8 +252,8 @@ export interface SimulatedNode {
 export type SeenEvent = MembershipEvent & { readonly at: number }
 
 /**
- * Services of every node: those of `Gossip.layer`, a `KeyValueStore` on the node's simulated disk, and the shared
- * `LeaseStore`.
+ * Services of every node: those of `Gossip.layer`, a `KeyValueStore` on the node's simulated disk, and the links to
+ * shared stores.
  *
  * `PhiDetector` and `Quorum` exist only if the option `parts` provides them.
  *
@@ -265,8 +264,7 @@ export type Services =
   | Gossip.Services
   | Gossip.UseGossipProvideNode
   | KeyValueStore.KeyValueStore
-  | LeaseStore
-  | EntityStoreLink
+  | Links
   | Heartbeat.PhiDetector
   | ClusterBus.Quorum
   | Nodes.SharedLayers
@@ -485,13 +483,13 @@ export const make = <R = never, E = never>(
  *
  * **When to use**
  *
- * Use it within the option `layer` for a service outside the cluster, such as a database. Faults do not affect the
- * service. Pass the same layer object for all nodes.
+ * Use it within the option `layer` for a service outside the cluster, such as a database. Faults affect the
+ * service only through `SimulatedStore.link`. Pass the same layer object for all nodes.
  *
  * @category constructors
  * @since 0.1.0
  */
-export const shared = <A, E>(layer: Layer.Layer<A, E>): Layer.Layer<A, E, Services> =>
+export const shared = <A, E>(layer: Layer.Layer<A, E>): Layer.Layer<A, E, Nodes.SharedLayers> =>
   Layer.effectContext(Nodes.SharedLayers.use(({ build }) => build(layer)))
 
 /** Smallest step of time, in milliseconds. */

@@ -62,7 +62,7 @@ export type ApplicationEvent =
     readonly _tag: "ActionBegan"
     readonly id: number
     readonly node: string
-    readonly kind: "Write" | "Publish" | "Call" | "Lease" | "Timer" | "Move"
+    readonly kind: "Write" | "Publish" | "Call" | "Lock" | "Timer" | "Move"
     readonly text: string
   }
   /** `outcome` describes the result or the error. It is empty if the action has no result. */

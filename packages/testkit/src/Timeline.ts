@@ -1,6 +1,6 @@
 /**
  * Draws a simulated run as a space-time diagram: a line for each node, with the failure, the faults, and the writes,
- * messages, calls and leases of the application. Arrows show messages, and marks show changes of membership. Routine
+ * messages, calls and locks of the application. Arrows show messages, and marks show changes of membership. Routine
  * messages, such as pings, are hidden by default.
  *
  * {@link text} prints the last steps. {@link svg} makes a picture, which loads nothing from the network.

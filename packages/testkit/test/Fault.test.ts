@@ -62,10 +62,10 @@ describe("Fault", () => {
       ],
       [
         Fault.storeOutage({ mode: "late", by: 1100, group: ["n1"], store: "leases" }),
-        "the lease store answers calls of n1 1.1 s late until the end"
+        "the store leases answers calls of n1 1.1 s late until the end"
       ],
       [Fault.storeOutage({ for: "5 seconds" }), "the store stalls calls of all nodes for 5 s"],
-      [Fault.storeOutage({ store: "entities" }), "the entity store stalls calls of all nodes until the end"]
+      [Fault.storeOutage({ store: "entities" }), "the store entities stalls calls of all nodes until the end"]
     ]
     for (const [fault, text] of texts) assert.strictEqual(Fault.format(fault), text)
     assert.sameMembers([...new Set(texts.map(([fault]) => fault._tag))], [...Fault.kinds])

@@ -30,7 +30,6 @@ export const layer = (settings: Settings, isRepairing: () => boolean): Layer.Lay
     PeerSelection.layerUniform,
     Layer.succeed(Pacing, {
       phase: 0,
-      asksPublishers: false,
       isAntiEntropyPaused: () => settings.method !== "anti-entropy" && !isRepairing()
     })
   )

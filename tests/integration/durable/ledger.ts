@@ -1,6 +1,6 @@
 /** A durable entity that has no defence of its own against repeats. As a program, this file runs a runner for it. */
 import { DurableEntity, EntityStore, GossipCluster } from "@effect-gossip/cluster"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import { Effect, Layer, Redacted, Schema, Stream } from "effect"
@@ -77,10 +77,10 @@ export const layerNode = (
   const Cluster = GossipCluster.layer({ storage: "leases", clientOnly })
   return database.startsWith("postgres:")
     ? Layer.merge(Cluster, EntityStore.layerSql).pipe(
-      Layer.provide(NodeGossip.layer({ ...options, discovery: "sql", host: "127.0.0.1" })),
+      Layer.provide(LeaseNode.layer({ ...options, discovery: "sql", host: "127.0.0.1" })),
       Layer.provide(PgClient.layer({ url: Redacted.make(database) }))
     )
-    : Layer.provideMerge(Cluster, NodeGossip.layer({ ...options, localDirectory: database }))
+    : Layer.provideMerge(Cluster, LeaseNode.layer({ ...options, localDirectory: database }))
 }
 
 if (import.meta.main) {

@@ -6,6 +6,11 @@ import { Array, Effect, Layer, References, Schedule, Schema } from "effect"
 import type { Setup, Usage } from "./idle.ts"
 
 const setup = process.env["SETUP"] as Setup
+const hasEntities = setup === "cluster" || setup === "durable"
+
+// Entities need a lease store. This program also runs against older commits, in which `NodeGossip` has brought it.
+const withLeases = hasEntities ? await import("@effect-gossip/lease/LeaseNode").catch(() => undefined) : undefined
+const Node = withLeases?.layer({ cluster: "idle" }) ?? NodeGossip.layer({ cluster: "idle" })
 
 /** Hosts an entity, and calls it on each runner. Other set-ups do not load Effect Cluster. */
 const runEntities = Effect.gen(function*() {
@@ -37,12 +42,12 @@ Effect.gen(function*() {
   const { members } = yield* Core.Membership.Membership
   const size = Number(process.env["PROCESSES"])
   yield* Effect.repeat(members, { until: ({ length }) => length === size, schedule: Schedule.spaced(100) })
-  if (setup === "cluster" || setup === "durable") yield* runEntities
+  if (hasEntities) yield* runEntities
   process.on("message", report).on("disconnect", () => process.exit())
   return yield* Effect.never
 }).pipe(
   Effect.scoped,
-  Effect.provide(NodeGossip.layer({ cluster: "idle" })),
+  Effect.provide(Node),
   Effect.provideService(References.MinimumLogLevel, "Error"),
   NodeRuntime.runMain
 )

@@ -1,6 +1,6 @@
 /** A runner of `pnpm bench durable`. All options have their defaults. */
 import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { Effect, Layer, ManagedRuntime, References, Scope } from "effect"
 import * as Databases from "./databases.ts"
 import * as Entities from "./entities.ts"
@@ -11,7 +11,7 @@ import type { Order } from "./runner.ts"
 const App = Entities.layer.pipe(
   Layer.provideMerge(Layer.provide(Polls.layer, EntityStore.layerSql)),
   Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
-  Layer.provide(NodeGossip.layer({ socket: false })),
+  Layer.provide(LeaseNode.layer({ socket: false })),
   Layer.provideMerge(Databases.layer(process.env["DATABASE"]!)),
   Layer.provideMerge(Layer.succeed(References.MinimumLogLevel, "Warn"))
 )

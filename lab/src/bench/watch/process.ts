@@ -1,6 +1,6 @@
 /** The program of `pnpm bench watch`. It prints the time from the start of its layer until 20 entities have answered. */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Array, Console, Effect, Layer } from "effect"
 import { Entity } from "effect/cluster"
@@ -10,7 +10,7 @@ const Echo = Entity.make("Echo", [Rpc.make("Ping")])
 
 const Node = Echo.toLayer({ Ping: () => Effect.void }).pipe(
   Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
-  Layer.provide(NodeGossip.layer({ cluster: "watch" }))
+  Layer.provide(LeaseNode.layer({ cluster: "watch" }))
 )
 
 const startedAt = performance.now()

@@ -17,7 +17,7 @@ const times = { from: "1 second", within: "9 seconds", shortest: "500 millis", l
 const quick = (fault: Fault.Fault): Fault.Fault => "startup" in fault ? { ...fault, startup: 2000 } : fault
 
 /** Each schedule gets its outages of the entity store separately. */
-const kinds = ClusterTest.faults.kinds?.filter((kind) => kind !== "EntityStoreOutage")
+const kinds = ClusterTest.faults.kinds?.filter((kind) => kind !== "StoreOutage:entities")
 
 /** Leases keep working during these outages, so the entities notice them. */
 const atEntityStore = (fault: Fault.Fault): Fault.Fault =>

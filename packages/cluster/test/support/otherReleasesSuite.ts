@@ -1,5 +1,4 @@
 /** The SQL tables that another release has written, or will read. These tests run with SQLite and with PostgreSQL. */
-import { entityVersion } from "@effect-gossip/core/internal"
 import { SqlLeaseStore } from "@effect-gossip/lease"
 import { assert, describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, References, type Scope, Stream } from "effect"
@@ -9,6 +8,7 @@ import { leaseVersion } from "../../../lease/src/internal/store/formatRecord.ts"
 import { leaseFormats } from "../../../lease/test/formats/versions.ts"
 import * as DurableEntity from "../../src/DurableEntity.ts"
 import * as EntityStore from "../../src/EntityStore.ts"
+import { entityVersion } from "../../src/internal/store/entityVersion.ts"
 import * as SqlStore from "../../src/internal/store/sqlStore.ts"
 import { add, boxes, call, declare } from "../internal/durable/scripts.ts"
 import { entityFormats } from "../internal/store/formats/versions.ts"

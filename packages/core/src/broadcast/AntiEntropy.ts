@@ -55,7 +55,7 @@
 import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
-import { duration, literals } from "../internal/optionSchema.ts"
+import { boolean, duration, literals } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
 import { Mode, Strategy as Comparison } from "../reconciliation/reconcilable.ts"
 import { antiEntropyOnly } from "./internal/strategies/kinds.ts"
@@ -81,7 +81,13 @@ export const TopicOptions = Schema.Struct({
    * Age that a rumor must reach before a comparison includes it, 0 to 1 h. Default: 1 s. Younger rumors may still be
    * spreading.
    */
-  settling: duration("1 second", { minimum: 0, maximum: "1 hour" })
+  settling: duration("1 second", { minimum: 0, maximum: "1 hour" }),
+  /**
+   * Whether a node asks the publisher of a `Topic` for a missing message. Default: true. With false, a topic spreads
+   * only by its strategy and by anti-entropy, as in the papers, so a lost message can arrive later. A subscriber still
+   * gets the messages in order, or a gap. With the mode `off`, a node never asks.
+   */
+  asksPublishers: boolean(true)
 })
 
 /**

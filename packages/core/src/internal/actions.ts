@@ -1,5 +1,5 @@
 /**
- * Tells an observer what the application does: its writes, messages, calls and leases. The simulator shows these
+ * Tells an observer what the application does: its writes, messages and calls. The simulator shows these
  * actions in its timeline.
  *
  * A service looks for the observer once, when it is built. Without an observer, its methods stay as they are.
@@ -25,7 +25,7 @@ export interface Action {
  * the start of a value.
  */
 export interface CustomAction extends Pick<Action, "result"> {
-  readonly kind: Action["kind"] | "Timer" | "Move"
+  readonly kind: Action["kind"] | "Lock" | "Timer" | "Move"
   readonly describe: (preview: (value: unknown) => string) => string
 }
 
@@ -34,7 +34,6 @@ export interface ActionObserver {
   readonly perform: <A, E, R>(action: Action | CustomAction, effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
   /** Reports an action that takes no time. */
   readonly report: (action: CustomAction) => void
-  readonly leasesChanged: (change: "Granted" | "Lost" | "Released", names: ReadonlyArray<string>) => void
 }
 
 export const ActionObserver = Context.Reference<ActionObserver | undefined>(

@@ -83,8 +83,8 @@ export type GossipErrorReason = InvalidOption | Broken | Ended
  * **Details**
  *
  * Each feature has its own error with the same shape: `TransportError`, `NodeError`, `MembershipError`, `BroadcastError`,
- * `MemberRpcError`, `LeaseError` and `ReplicationError`. The `reason` of an error gives the cause. The type of an
- * operation lists its possible reasons, as in `LeaseError<LeaseLost> | GossipError<Stopped>`. Without this list, the type
+ * `MemberRpcError` and `ReplicationError`. The `reason` of an error gives the cause. The type of an
+ * operation lists its possible reasons, as in `ReplicationError<InvalidKey> | GossipError<Stopped>`. Without this list, the type
  * stands for all reasons of that error.
  *
  * `Effect.catchTag` handles all reasons of one error, and `Effect.catchReason` handles one of them. Each reason is a

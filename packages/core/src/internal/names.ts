@@ -13,13 +13,3 @@ export const slug = (name: string): string => {
   if (words.join("-") === name) return name
   return [...words, bytesToHex(sha256(utf8ToBytes(name))).slice(0, 12)].join("-")
 }
-
-/**
- * Returns the name of a cluster's resource. For the stem `gossip`, the cluster `shop` gets `gossip-shop`, and the
- * cluster `default` gets just `gossip`.
- */
-export const resource = (stem: string, cluster: string): string =>
-  cluster === "default" ? stem : `${stem}-${slug(cluster)}`
-
-/** Like {@link resource}, with underscores: `gossip_leases_shop`. */
-export const table = (stem: string, cluster: string): string => resource(stem, cluster).replaceAll("-", "_")

@@ -1,6 +1,6 @@
 /**
  * Warns about a part of a node that the program builds, but that nothing uses. A part is a service that the application
- * provides to a node, such as a `Discovery` or a `LeaseStore`.
+ * provides to a node, such as a `Discovery` or a `ReplicaStore`.
  *
  * The usual mistake is to combine the part and the node with `Layer.merge` instead of `Layer.provide`. The node then
  * cannot see the part, and uses its default without an error.

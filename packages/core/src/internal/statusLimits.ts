@@ -29,9 +29,8 @@ export const maxRows = {
   connections: 256,
   topics: 256,
   collections: 256,
-  leases: 256,
-  shards: 64,
-  entities: 256,
+  agreements: 16,
+  claims: 64,
   stalls: 64,
   events: 256,
   propagation: 256

@@ -30,7 +30,7 @@ export const withinAtStop = <A, E>(millis: number, effect: Effect.Effect<A, E>):
 
 /**
  * True in the fibers of a node that `TestNodes` has started. The testkit advances the clock while such a node stops, so
- * {@link withinAtStop} leaves the clock alone. Otherwise a background job that releases a lease could move the clock in
+ * {@link withinAtStop} leaves the clock alone. Otherwise a background job that closes a map could move the clock in
  * the middle of a test.
  */
 export const TestkitAdvancesClock = Context.Reference<boolean>(

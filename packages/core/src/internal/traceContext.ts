@@ -1,6 +1,6 @@
 /**
  * Carries a trace to another node, for layers that send messages of their own. `Topic` does this by itself, and so do
- * Effect's RPCs and entities.
+ * Effect's RPCs.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"

@@ -102,11 +102,11 @@ export const secret = Effect.fnUntraced(
 const describe = (name: string, value: string | undefined): string => {
   if (value === undefined) return `${name} is empty or not set`
   // Also hide a value that contains a private key. A user may put the key itself where the path of its file belongs.
-  const isSecret = /_(KEYS?|TOKEN|DATABASE_URL)$/.test(name) || value.includes("PRIVATE KEY")
+  const isSecret = /_(KEYS?|TOKEN|URL)$/.test(name) || value.includes("PRIVATE KEY")
   return isSecret ? `The value comes from ${name}` : `${name} is ${shorten(describeValue(value))}`
 }
 
-/** Reads a `Config` from variables. The key `shardsPerGroup` stands for the variable `SHARDS_PER_GROUP`. */
+/** Reads a `Config` from variables. The key `joinTimeout` stands for the variable `JOIN_TIMEOUT`. */
 export const read = <A>(config: Config.Config<A>): Effect.Effect<A, Config.ConfigError> =>
   Effect.catch(
     Effect.flatMap(provider, (provider) => config.parse(ConfigProvider.constantCase(provider))),

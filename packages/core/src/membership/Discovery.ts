@@ -3,8 +3,6 @@
  * or in addition to it. With the option `discovery: "byo"` (bring your own), the compiler reports an error if you
  * forget the layer.
  *
- * `StoreDiscovery` is a further source, for nodes that share a database.
- *
  * **Example** (Addresses from the API of a cloud)
  *
  * ```ts import.meta.vitest check

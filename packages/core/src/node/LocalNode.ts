@@ -226,8 +226,8 @@ export interface Operations {
 
   /**
    * Adds an announcement until the scope closes: this node includes the result of `read` in each answer to another
-   * node's `queryNodeInfo`. That node can then learn something about the cluster before it joins. For example, leases
-   * announce their store, so that a node with another store refuses to start. For facts about members, use `Metadata`.
+   * node's `queryNodeInfo`. That node can then learn something about the cluster before it joins. For example, nodes
+   * can announce their database, so that a node with another one refuses to start. For facts about members, use `Metadata`.
    *
    * An answer lacks the announcement if `read` returns `undefined`. If `read` throws or returns over 4096 bytes, the
    * node also logs a warning. Dies if the name is taken or has over 64 characters, or if the node already has 16

@@ -66,6 +66,8 @@ export interface Diagnosis {
   /** The names of the nodes that an operator should look at. Default: this node. */
   readonly nodes?: ReadonlyArray<string>
   readonly about?: string
+  /** Kinds of problems that explain this one: see {@link Problem}. */
+  readonly symptomOf?: ReadonlyArray<string>
   /**
    * The text for the status document, instead of the text of the warning. Set it if the warning contains data of the
    * application, which must not appear in the document.
@@ -138,8 +140,8 @@ export class Status extends Context.Service<Status, {
   readonly lookUp: (name: string, key: string) => Effect.Effect<Schema.Json | undefined>
 
   /**
-   * Registers a lookup under a name until the scope closes. For example, `GossipCluster` registers a lookup named
-   * "entity", which finds the shard of an entity.
+   * Registers a lookup under a name until the scope closes. For example, a lookup named "order" could return what this
+   * node knows about one order.
    */
   readonly addLookup: (name: string, lookup: Lookup) => Effect.Effect<void, never, Scope.Scope>
 }>()("@effect-gossip/core/node/Status") {}

@@ -1,5 +1,5 @@
 /**
- * The errors that are specific to the node, as opposed to those of a feature such as leases, and those that all
+ * The errors that are specific to the node, as opposed to those of a feature such as topics, and those that all
  * features share. `Gossip.GossipError` explains how to handle them.
  *
  * @since 0.1.0

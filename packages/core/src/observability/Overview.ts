@@ -13,7 +13,7 @@ import { clip, errorsFirst, isShallow, limitRows } from "../internal/statusLimit
 import * as Status from "../node/Status.ts"
 import { joinCauses, reportedIn, separations } from "./internal/comparison/causes.ts"
 import { compareClocks } from "./internal/comparison/clocks.ts"
-import { compareReplicas, compareShards } from "./internal/comparison/data.ts"
+import { compareClaims, compareReplicas } from "./internal/comparison/data.ts"
 import { checkSilent, compareMemberLists } from "./internal/comparison/memberLists.ts"
 import { compareSettings } from "./internal/comparison/settings.ts"
 
@@ -126,7 +126,7 @@ export const compare = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Si
     ...checkSilent(documents, silent),
     ...compareMemberLists(together, namedBy(({ kind }) => kind === "Stalled")),
     ...compareClocks(sorted),
-    ...compareShards(documents),
+    ...compareClaims(documents),
     ...compareReplicas(together)
   ]
   return { reports: sorted, silent, problems: joinCauses(documents, compared).sort(errorsFirst) }
@@ -141,6 +141,8 @@ const limitForeign = (document: Status.Document): Status.Document => {
   return {
     ...kept,
     problems: clip(kept.problems),
+    agreements: clip(kept.agreements),
+    claims: clip(kept.claims),
     ...kept.metadata && { metadata: withoutDeepValues(kept.metadata) },
     sections: withoutDeepValues(kept.sections)
   }

@@ -502,7 +502,7 @@ describe("the option broadcast", () => {
         ...defaults,
         retention: 120_000,
         maxRumors: 10,
-        antiEntropy: { mode: "off", interval: 2000, settling: 1000 },
+        antiEntropy: { mode: "off", interval: 2000, settling: 1000, asksPublishers: true },
         maxPayloadSize: 5000
       })
     }).pipe(Effect.scoped))

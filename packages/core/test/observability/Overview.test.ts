@@ -32,9 +32,8 @@ const reportsOf = (changes: Record<string, Partial<Document>>, names = ["a", "b"
       connections: [],
       topics: [],
       collections: [],
-      leases: [],
-      shards: [],
-      entities: [],
+      agreements: [],
+      claims: [],
       stalls: [],
       events: [],
       propagation: [],
@@ -49,7 +48,9 @@ const diagnose = (changes: Record<string, Partial<Document>>, silent: ReadonlyAr
 
 const alone = (name: string) => ({ members: [member(name)] })
 const withoutC = { members: [member("a"), member("b")] }
-const hosting = (...hosted: Array<number>) => ({ shards: [{ group: "default", total: 3, hosted }] })
+const claiming = (...items: Array<string>) => ({
+  claims: [{ kind: "SeatSoldTwice", items, problem: "seats are sold twice", remedy: "Look." }]
+})
 const recently = (kind: string, node: string) => ({ events: [{ at: now - 1000, kind, node, message: "" }] })
 
 describe("Overview.compare", () => {
@@ -99,7 +100,9 @@ describe("Overview.compare", () => {
   })
 
   it("names a node with another lease store, and ignores a node without leases", () => {
-    const store = (id: number) => ({ settings: { leases: `the lease store ${id}` } })
+    const store = (id: number) => ({
+      agreements: [{ kind: "WrongLeases", value: `the lease store ${id}`, remedy: "Look." }]
+    })
     assert.deepStrictEqual(diagnose({ a: store(1), b: store(2), c: store(1) }), ["WrongLeases b"])
     assert.deepStrictEqual(diagnose({ a: store(1), c: store(1) }), [])
   })
@@ -124,13 +127,9 @@ describe("Overview.compare", () => {
     assert.deepStrictEqual(diagnose({ a: { members } }, silent), [])
   })
 
-  it("finds shards with two owners or none, unless they are moving", () => {
-    const moved = recently("ShardsMoved", "b")
-    assert.deepStrictEqual(diagnose({ a: hosting(1, 2), b: hosting(2, 3) }), ["ShardsWithTwoOwners a b"])
-    assert.deepStrictEqual(diagnose({ a: hosting(1, 2), b: { ...hosting(2, 3), ...moved } }), [])
-    assert.deepStrictEqual(diagnose({ a: hosting(1), b: hosting(3) }), ["ShardsWithoutOwner a b"])
-    assert.deepStrictEqual(diagnose({ a: hosting(1), b: { ...hosting(3), ...moved } }), [])
-    assert.deepStrictEqual(Overview.compare(reportsOf({ a: hosting(1) }).slice(0, 1)).problems, [])
+  it("finds an item that two nodes claim", () => {
+    assert.deepStrictEqual(diagnose({ a: claiming("1", "2"), b: claiming("2", "3") }), ["SeatSoldTwice a b"])
+    assert.deepStrictEqual(diagnose({ a: claiming("1", "1"), b: claiming("3") }), [])
   })
 
   it("merges the reports of one cause, and replaces \"this node\" with its name", () => {

@@ -47,7 +47,10 @@ const observe = Effect.fnUntraced(function*(part: Effect.Effect<Part> | "hangs")
 const unusable: Record<string, [part: Effect.Effect<Part> | "hangs", reason: RegExp]> = {
   "does not answer": ["hangs", /within 2 s/],
   "sends too much": [Effect.succeed({ sections: { large: "x".repeat(1024 * 1024) } }), /larger than 1 MiB/],
-  "sends an invalid document": [Effect.succeed({ leases: [{ name: "job", token: 0.5 }] }), /invalid/]
+  "sends an invalid document": [
+    Effect.succeed({ topics: [{ name: "News", published: 0.5, delivered: 0, backlog: 0 }] }),
+    /invalid/
+  ]
 }
 
 describe("Overview", () => {

@@ -1,4 +1,5 @@
 import { memo } from "react"
+import * as AddOns from "../../src/internal/addOnSections.ts"
 import { eventsOf, measurementsOf } from "../model/events.ts"
 import type { History } from "../model/history.ts"
 import { nodesOf } from "../model/nodes.ts"
@@ -22,6 +23,8 @@ export const Cluster = memo(({ history, measuring }: {
   const { at, overview } = history
   const nodes = nodesOf(history)
   const { details, select } = useNodeDetails(nodes, at)
+  const hasShards = overview.reports.some(({ document }) => AddOns.usesShards(document))
+  const hasLeases = overview.reports.some(({ document }) => AddOns.usesLeases(document))
   return (
     <div className="grid">
       <Problems problems={overview.problems} nodes={nodes} onSelect={select} />
@@ -29,8 +32,8 @@ export const Cluster = memo(({ history, measuring }: {
       <Views nodes={nodes} />
       <Events events={eventsOf(history)} at={at} />
       <Propagation measurements={measurementsOf(history)} at={at} measuring={measuring} />
-      <Shards groups={groupsOf(history)} />
-      <Leases overview={overview} />
+      {hasShards && <Shards groups={groupsOf(history)} span={hasLeases ? 4 : 6} />}
+      {hasLeases && <Leases overview={overview} span={hasShards ? 2 : 6} />}
       <Entities history={history} />
       <Topics history={history} />
       <Collections history={history} />

@@ -1,6 +1,7 @@
 /** A dialog with the parts of one node's document that the other sections do not show. */
 import type * as Status from "@effect-gossip/core/node/Status"
 import { type ReactNode, useEffect, useId, useRef, useState } from "react"
+import * as AddOns from "../../src/internal/addOnSections.ts"
 import * as Format from "../format.ts"
 import type { Node } from "../model/nodes.ts"
 import { Empty, Name, State } from "./basics.tsx"
@@ -52,7 +53,7 @@ const Document = ({ document }: { readonly document: Status.Document }) => (
     />
     <Facts
       title="Durable entities"
-      facts={document.entities.map(({ active, commits, overdueTimers, refusedWrites, type }) => [
+      facts={AddOns.entitiesOf(document).map(({ active, commits, overdueTimers, refusedWrites, type }) => [
         type,
         [
           `${Format.count(active)} active`,
@@ -65,7 +66,7 @@ const Document = ({ document }: { readonly document: Status.Document }) => (
     <Facts title="Rows that the node has omitted" facts={Object.entries(document.omitted ?? {})} />
     <Facts
       title="Other sections"
-      facts={Object.entries(document.sections).map((
+      facts={Object.entries(document.sections).filter(([name]) => !AddOns.isOfAddOn(name)).map((
         [name, value]
       ) => [name, <pre>{JSON.stringify(value, null, 2)}</pre>])}
     />

@@ -57,13 +57,13 @@ const Hosts = ({ group: { hosts, missing, name, total }, hasCaption }: {
   </table>
 )
 
-export const Shards = ({ groups }: { readonly groups: ReadonlyArray<Group> }) => {
+export const Shards = ({ groups, span }: { readonly groups: ReadonlyArray<Group>; readonly span: 4 | 6 }) => {
   const total = groups.reduce((sum, { total }) => sum + total, 0)
   const missing = groups.reduce((sum, { missing }) => sum + sizeOf(missing), 0)
   return (
     <Card
       title="Shards"
-      span={4}
+      span={span}
       note={groups.length > 0 && `${Format.count(total - missing)} of ${Format.count(total)} hosted`}
       actions={groups.some(({ hosts }) => hosts.some(({ arrived }) => arrived.length > 0)) && (
         <span className="legend">
@@ -74,7 +74,7 @@ export const Shards = ({ groups }: { readonly groups: ReadonlyArray<Group> }) =>
       )}
     >
       {groups.length === 0 ?
-        <Empty>No node reports shards. They appear when the nodes run Effect Cluster.</Empty> :
+        <Empty>No node reports shards.</Empty> :
         (
           <Scroll label="Shards by host">
             {groups.slice(0, maxGroups).map((group) => (

@@ -1,4 +1,5 @@
 /** Adds up the durable entities of all nodes. */
+import * as AddOns from "../../src/internal/addOnSections.ts"
 import { compareNames } from "../format.ts"
 import type { History } from "./history.ts"
 
@@ -12,7 +13,7 @@ export interface Summary {
   readonly commitTime: number | undefined
 }
 
-const rowsOf = ({ overview }: History) => overview.reports.flatMap(({ document }) => document.entities)
+const rowsOf = ({ overview }: History) => overview.reports.flatMap(({ document }) => AddOns.entitiesOf(document))
 
 const sum = (values: ReadonlyArray<number>): number => values.reduce((a, b) => a + b, 0)
 

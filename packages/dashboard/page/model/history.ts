@@ -1,5 +1,6 @@
 /** The latest overview, together with the facts that only successive overviews can give. */
 import type * as Overview from "@effect-gossip/core/observability/Overview"
+import * as AddOns from "../../src/internal/addOnSections.ts"
 
 /** Rates per second by name, for the whole cluster. */
 export interface Rates {
@@ -69,8 +70,8 @@ const ratesSince = (before: History, overview: Overview.Document, at: number): R
     for (const { name, ...collection } of document.collections) {
       changes.set(name, Math.max(changes.get(name) ?? 0, rate(collection.changes, collections.get(name)?.changes)))
     }
-    const types = new Map(former.entities.map((row) => [row.type, row]))
-    for (const { type, ...row } of document.entities) {
+    const types = new Map(AddOns.entitiesOf(former).map((row) => [row.type, row]))
+    for (const { type, ...row } of AddOns.entitiesOf(document)) {
       addTo(commits, type, rate(row.commits, types.get(type)?.commits))
       addTo(commitMillis, type, rate(row.commitMillis, types.get(type)?.commitMillis))
     }
@@ -80,8 +81,9 @@ const ratesSince = (before: History, overview: Overview.Document, at: number): R
 
 const place = (before: History, overview: Overview.Document, at: number): History["placements"] => {
   const groups = new Map<string, Map<number, Placement>>()
-  for (const { document: { name: node, shards } } of overview.reports) {
-    for (const { group, hosted } of shards) {
+  for (const { document } of overview.reports) {
+    const node = document.name
+    for (const { group, hosted } of AddOns.shardsOf(document)) {
       const placements = groups.get(group) ?? new Map(before.placements.get(group))
       groups.set(group, placements)
       for (const id of hosted) {
@@ -91,8 +93,9 @@ const place = (before: History, overview: Overview.Document, at: number): Histor
     }
   }
   // a shard that two nodes claim has not moved while its former host still claims it
-  for (const { document: { name: node, shards } } of overview.reports) {
-    for (const { group, hosted, total } of shards) {
+  for (const { document } of overview.reports) {
+    const node = document.name
+    for (const { group, hosted, total } of AddOns.shardsOf(document)) {
       const placements = groups.get(group)!
       for (const id of hosted) {
         const former = before.placements.get(group)?.get(id)

@@ -1,4 +1,5 @@
 /** Lists the shards of each group by their host. */
+import * as AddOns from "../../src/internal/addOnSections.ts"
 import { compareNames } from "../format.ts"
 import type { History } from "./history.ts"
 
@@ -44,7 +45,9 @@ const gapsOf = (runs: ReadonlyArray<Run>, total: number): ReadonlyArray<Run> =>
     .filter(([first, last]) => first <= last)
 
 export const groupsOf = ({ at, overview, placements }: History): ReadonlyArray<Group> => {
-  const parts = overview.reports.flatMap(({ document }) => document.shards.map((part) => ({ ...part, document })))
+  const parts = overview.reports.flatMap(({ document }) =>
+    AddOns.shardsOf(document).map((part) => ({ ...part, document }))
+  )
   return Array.from(Map.groupBy(parts, ({ group }) => group), ([name, parts]) => {
     const total = Math.max(1, ...parts.map(({ total }) => total))
     const hosts = parts.map(({ document, ...part }): Host => {

@@ -2,7 +2,7 @@
  * Runs the job of `Lease.withLease` or `Lease.cron`, which is an effect, or a function that returns an effect or a
  * promise.
  */
-import { describe } from "@effect-gossip/core/internal"
+import { describeError } from "@effect-gossip/core/AddOn"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -58,7 +58,7 @@ export const runJob = <Input extends { readonly signal: { readonly aborted: bool
     })
   })
 
-const toFailure = (reason: unknown) => new Cause.UnknownError(reason, `the job has failed: ${describe(reason)}`)
+const toFailure = (reason: unknown) => new Cause.UnknownError(reason, `the job has failed: ${describeError(reason)}`)
 
 /** Compares the name and not the class, because the package with promises has its own `GossipError`. */
 const hasName = (error: unknown, name: string): boolean => Predicate.hasProperty(error, "name") && error.name === name

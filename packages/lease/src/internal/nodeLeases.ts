@@ -1,4 +1,4 @@
-/** The defaults of `Lease.layer` on a node. `NodeGossip.layer` sets them. */
+/** The defaults of `Lease.layer` on a node. `LeaseNode.layer` sets them. */
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"

@@ -20,6 +20,12 @@ interface Shared {
 
 const services = new WeakMap<LocalNode["Service"], Shared>()
 
+const nodeOfService = new WeakMap<Lease["Service"], LocalNode["Service"]>()
+
+/** Returns whether `Lease.layer` has made this service for another node of the same process, as can happen in a test. */
+export const belongsToOtherNode = (lease: Lease["Service"], node: LocalNode["Service"]): boolean =>
+  (nodeOfService.get(lease) ?? node) !== node
+
 /** Returns the settings of the service that a node already has. */
 export const runningSettings = (node: LocalNode["Service"]): Settings | undefined => {
   const shared = services.get(node)
@@ -59,5 +65,8 @@ export const oneLeaseService = Effect.fnUntraced(function*<R>(
   const shared = yield* Effect.acquireRelease(enter, (shared) => --shared.users > 0 ? Effect.void : close(shared))
   const first = describe(shared.settings, "a store")
   const second = describe(settings, settings.store === shared.settings.store ? "a store" : "another LeaseStore layer")
-  return yield* first === second ? shared.service : fail(new LeaseLayerConflict({ first, second }))
+  if (first !== second) return yield* fail(new LeaseLayerConflict({ first, second }))
+  const lease = yield* shared.service
+  nodeOfService.set(lease, node)
+  return lease
 })

@@ -16,7 +16,7 @@
  * the beginning of a shutdown. For example, `ManagedRuntime.dispose` waits for its interrupted fibers before it closes
  * any layer.
  */
-import { makeTimeBudget } from "@effect-gossip/core/internal"
+import { makeTimeBudget } from "@effect-gossip/core/AddOn"
 import { Lifecycle } from "@effect-gossip/core/lifecycle/Lifecycle"
 import { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import * as Clock from "effect/Clock"

@@ -2,10 +2,9 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { SqlClient } from "effect/sql/SqlClient"
 import { getServers } from "node:dns"
 import { isIPv4, isIPv6 } from "node:net"
-import type { Database } from "./database.ts"
+import type { Extension } from "../NodeGossip.ts"
 import { invalid } from "./invalidOption.ts"
 import * as Routes from "./routes.ts"
 
@@ -29,8 +28,7 @@ interface Given {
   readonly host?: string | undefined
   readonly advertise?: string | undefined
   readonly seeds: ReadonlyArray<Address.Address>
-  readonly leaseStore: string | undefined
-  readonly database: Database | undefined
+  readonly extension: Extension
   readonly joinTimeout: number
 }
 
@@ -79,28 +77,23 @@ const findRouteToSeeds = Effect.fnUntraced(function*(seeds: ReadonlyArray<string
   return { own, route, unknown, expectsRemote, mayImprove, needsIpv6: isOnlyIpv6(all) }
 })
 
-/**
- * Asks PostgreSQL from which address this node connects. All nodes reach the database, so they can probably also reach
- * each other in that network.
- */
-const towardsDatabase = Effect.fnUntraced(function*(database: Database | undefined, isUsable: Filter) {
-  const sql = database?.sql ?? Option.getOrUndefined(yield* Effect.serviceOption(SqlClient))
-  if (sql === undefined || sql.driver.startsWith("sqlite")) return undefined
-  const seen = sql<{ readonly ip: string }>`SELECT host(inet_client_addr()) AS ip`
-  const ip = (yield* Routes.orNone(Effect.map(seen, (rows) => rows.map(({ ip }) => ip)))).find(isUsable)
-  return ip === undefined ? undefined : { ip, reason: "it has the route to the database" } satisfies Choice
+/** Returns the address that the extension suggests, if the node may advertise it. */
+const suggested = Effect.fnUntraced(function*({ ownAddress }: Extension, isUsable: Filter) {
+  if (ownAddress === undefined) return undefined
+  const ip = (yield* Routes.orNone(ownAddress.candidates)).find(isUsable)
+  return ip === undefined ? undefined : { ip, reason: ownAddress.reason } satisfies Choice
 })
 
 /** Lists the name server if it has a private address, because it then probably is in the network of the other nodes. */
 const privateNameServer = () => getServers().slice(0, 1).map(hostOf).filter(Routes.isPrivate)
 
 /** Chooses among the addresses of this machine without the help of a seed. */
-const guess = Effect.fnUntraced(function*(candidates: ReadonlyArray<string>, { database, leaseStore }: Given) {
+const guess = Effect.fnUntraced(function*(candidates: ReadonlyArray<string>, { extension }: Given) {
   const [first, ...others] = candidates
   if (first === undefined) return undefined
   if (others.length === 0) return { ip: first, reason: "no other address of this machine is suitable" }
   const isUsable: Filter = (ip) => candidates.includes(ip)
-  return (leaseStore === "sql" ? yield* towardsDatabase(database, isUsable) : undefined)
+  return (yield* suggested(extension, isUsable))
     ?? (yield* firstRoute(privateNameServer(), isUsable, (server) => `it has the route to the name server ${server}`))
     ?? (yield* firstRoute(documentationAddresses, isUsable, () => "it has the default route"))
     ?? { ip: first, reason: "it is the first address of this machine" }

@@ -10,7 +10,7 @@ import { BlockList, isIP, isIPv6 } from "node:net"
 import * as Os from "node:os"
 import { setTimeout } from "node:timers/promises"
 
-/** Time that a name service or a database has for its answer, in milliseconds. */
+/** Time that a name service or an extension has for its answer, in milliseconds. */
 const answerTimeout = 3000
 
 /** Sleeps in real time. Unlike `Effect.sleep`, it also ends if the program uses a `TestClock`. */

@@ -14,8 +14,8 @@
  * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries.
  * `lossDetector.ts` decides when that is necessary.
  */
+import { makeLogLimit, ReportDefect } from "@effect-gossip/core/AddOn"
 import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/broadcast/Broadcast"
-import { makeLogLimit, ReportDefect } from "@effect-gossip/core/internal"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import * as Presence from "@effect-gossip/core/presence/Presence"

@@ -11,6 +11,7 @@ import {
   Topic
 } from "@effect-gossip/core"
 import { Lease } from "@effect-gossip/lease"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Layer, Logger, Schema, type Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -33,7 +34,7 @@ const defectOf = (exit: Exit.Exit<unknown, unknown>): Simulation.Defect => {
   return assert.fail(`expected a defect, but: ${String(error)}`)
 }
 
-const App = Layer.mergeAll(News.layer, Prices.layer, Lease.layer())
+const App = Layer.mergeAll(News.layer, Prices.layer, LeaseTest.layer())
 type Work = Effect.Effect<unknown, Error, Simulation.Services | Layer.Success<typeof App> | Scope.Scope>
 
 const program = (work: Work) => (sim: Simulation.Simulation<Layer.Success<typeof App>>) =>

@@ -1,4 +1,5 @@
 /** The command `leases`, which lists the leases that the nodes hold. */
+import { AddOns } from "@effect-gossip/dashboard/internal"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { overviewOf } from "../gather.ts"
@@ -20,7 +21,7 @@ export const leases = Command.make(
   Effect.fnUntraced(function*(flags) {
     const overview = yield* overviewOf(yield* Targets.source(flags))
     const held = overview.reports.flatMap(({ document }) =>
-      document.leases.map(({ name, token }) => ({ name, holder: document.name, token }))
+      AddOns.leasesOf(document).map(({ name, token }) => ({ name, holder: document.name, token }))
     )
     yield* Output.print(held.sort((a, b) => compareNames(a.name, b.name)), show)
     yield* warnIfIncomplete(overview)

@@ -1,6 +1,7 @@
 /** The command `members`, which combines the member lists of all nodes into one table. */
 import type * as Status from "@effect-gossip/core/node/Status"
 import type * as Overview from "@effect-gossip/core/observability/Overview"
+import { AddOns } from "@effect-gossip/dashboard/internal"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
@@ -29,6 +30,7 @@ interface Member {
    */
   readonly isReady?: boolean
   readonly uptime?: number
+  /** The counts of shards and leases are absent if the member does not use that add-on. */
   readonly shards?: number
   readonly leases?: number
   /** The value of each section of the member's metadata. */
@@ -61,8 +63,9 @@ const membersOf = ({ reports }: Overview.Document): Array<Member> => {
       ...own && {
         isReady: own.notReady.length === 0,
         uptime: own.writtenAt - own.startedAt,
-        shards: own.shards.reduce((sum, { hosted }) => sum + hosted.length, 0),
-        leases: own.leases.length,
+        ...AddOns.usesShards(own) &&
+          { shards: AddOns.shardsOf(own).reduce((sum, { hosted }) => sum + hosted.length, 0) },
+        ...AddOns.usesLeases(own) && { leases: AddOns.leasesOf(own).length },
         metadata: own.metadata ?? {}
       }
     }
@@ -102,7 +105,16 @@ const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
   }
   const hasZones = members.some(({ zone }) => zone !== undefined)
   const showZone = (zone: string | undefined) => zone === undefined ? none : shorten(zone)
-  const titles = ["NAME", "ADDRESS", ...hasZones ? ["ZONE"] : [], "STATUS", "READY", "UPTIME", "SHARDS", "LEASES"]
+  const counts = (["shards", "leases"] as const).filter((name) => members.some((member) => name in member))
+  const titles = [
+    "NAME",
+    "ADDRESS",
+    ...hasZones ? ["ZONE"] : [],
+    "STATUS",
+    "READY",
+    "UPTIME",
+    ...counts.map((name) => name.toUpperCase())
+  ]
   const rows = members.map((member) => [
     screen.paint("bold", shorten(member.name)),
     shorten(member.address),
@@ -110,8 +122,7 @@ const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
     showStatus(member),
     showReady(member),
     member.uptime === undefined ? none : duration(member.uptime),
-    String(member.shards ?? none),
-    String(member.leases ?? none)
+    ...counts.map((name) => String(member[name] ?? none))
   ])
   const metadata = members.map(showMetadata)
   if (metadata.every((sections) => sections.length === 0)) return table(screen, titles, rows)

@@ -1,5 +1,6 @@
 /** The command `where`, which shows the node that hosts an entity such as `Room/lobby`, and its stored record. */
 import type * as Overview from "@effect-gossip/core/observability/Overview"
+import { AddOns } from "@effect-gossip/dashboard/internal"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
@@ -17,7 +18,7 @@ import * as Targets from "../targets.ts"
  * command must ask a node, because only the application can compute the shard group of an entity.
  */
 const Location = Schema.Union([
-  Schema.Struct({ type: Schema.optionalKey(Schema.String), group: Schema.String, shard: Schema.Int }),
+  Schema.Struct({ type: Schema.String, group: Schema.String, shard: Schema.Int }),
   Schema.Struct({ types: Schema.Array(Schema.String) }),
   Schema.Null
 ])
@@ -67,11 +68,8 @@ const showStored = (stored: Stored, screen: Screen): Array<string> => {
 
 interface Place {
   readonly entity: string
-  /**
-   * The entity type, such as `Room`. It is absent if the answering node runs the previous release, which does not send
-   * it.
-   */
-  readonly type?: string
+  /** The entity type, such as `Room`. */
+  readonly type: string
   readonly group: string
   readonly shard: number
   /** The nodes that host the shard. While the shard moves, the list can be empty, or contain two nodes. */
@@ -150,11 +148,14 @@ export const where = Command.make(
       const types = new Set(known.flatMap((answer) => "types" in answer ? answer.types : []))
       return yield* failed === undefined ? unknownType(entity, [...types].sort()) : toFailure(failed.failure)
     }
-    const nodes = overview.reports.flatMap(({ document: { name, shards } }) =>
-      shards.some(({ group, hosted }) => group === location.group && hosted.includes(location.shard)) ? [name] : []
+    const nodes = overview.reports.flatMap(({ document }) =>
+      AddOns.shardsOf(document).some(({ group, hosted }) => group === location.group && hosted.includes(location.shard))
+        ? [document.name]
+        : []
     )
     const place = { entity, ...location, nodes }
-    const hostsType = ({ document }: Overview.Report) => document.entities.some(({ type }) => type === location.type)
+    const hostsType = ({ document }: Overview.Report) =>
+      AddOns.entitiesOf(document).some(({ type }) => type === location.type)
     const readers = answers.filter(hostsType)
     const stored = readers.length === 0 ? null : yield* readStored(readers, place, source.timeout).pipe(
       Effect.catch((error) => Effect.andThen(Output.print(place, show), toFailure(error)))

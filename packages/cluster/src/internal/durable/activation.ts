@@ -20,7 +20,8 @@
  * wait for that write. If the store refuses it, because another runner has claimed the row, no caller sees the 5. Both
  * calls are then sent again.
  */
-import { type ActionObserver, monotonicMillis } from "@effect-gossip/core/internal"
+import type { ActionObserver } from "@effect-gossip/core/AddOn"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
 import type { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"

@@ -1,12 +1,13 @@
 /** Checks the declaration of a durable entity, and fills in its defaults. */
+import { OptionSchema } from "@effect-gossip/core/AddOn"
 import { InvalidOption } from "@effect-gossip/core/Gossip"
-import { fail, OptionSchema } from "@effect-gossip/core/internal"
 import { Dynamic, Persisted, WithTransaction } from "effect/cluster/ClusterSchema"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
+import { fail } from "../invalidOption.ts"
 import type { Options, Versions } from "./models.ts"
 import * as Format from "./state/format.ts"
 

@@ -2,7 +2,8 @@
  * Shows one type of durable entities in metrics, spans and the status. The ids of single entities appear only in spans
  * and in the log.
  */
-import { monotonicMillis, ReportDefect } from "@effect-gossip/core/internal"
+import { ReportDefect } from "@effect-gossip/core/AddOn"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -82,7 +83,7 @@ export const make = Effect.fnUntraced(function*(
   if (node !== undefined) {
     const { id, status } = node
     const row = () => ({ type, active: countActive(), overdueTimers: countOverdue(), ...totals })
-    yield* status.add(Effect.sync(() => ({ entities: [row()] })))
+    yield* status.add(Effect.sync(() => ({ sections: { [`entities/${type}`]: row() } })))
     yield* status.addLookup(`stored-entity:${type}`, (entityId) => inspect(store, keyOf(type, entityId)))
     const problem = {
       nodes: [id],

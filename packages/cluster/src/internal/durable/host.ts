@@ -1,5 +1,6 @@
 /** Registers a durable entity with Effect Cluster, and connects its handlers to the other files of this folder. */
-import { ActionObserver, monotonicMillis } from "@effect-gossip/core/internal"
+import { ActionObserver } from "@effect-gossip/core/AddOn"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"

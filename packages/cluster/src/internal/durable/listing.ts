@@ -1,5 +1,5 @@
 /** Lists the entities of a type. It only reads the store, so it loads no entity, and takes no row from its owner. */
-import { OptionSchema } from "@effect-gossip/core/internal"
+import { OptionSchema } from "@effect-gossip/core/AddOn"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

@@ -2,7 +2,7 @@
  * Reports commits and timers to the timeline of a simulation. In production there is no observer, so nothing is
  * reported.
  */
-import type { ActionObserver } from "@effect-gossip/core/internal"
+import type { ActionObserver } from "@effect-gossip/core/AddOn"
 import type * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
 import type { Timer } from "./models.ts"

@@ -1,5 +1,5 @@
 /** Watches the operations of an entity store. It traces the commits, and raises a problem while the store fails. */
-import { monotonicMillis } from "@effect-gossip/core/internal"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"

@@ -6,9 +6,9 @@
  * are not durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable
  * ones.
  */
-import { monotonicMillis } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Status } from "@effect-gossip/core/node/Status"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import { MailboxFull } from "effect/cluster/ClusterError"
 import { CurrentAddress } from "effect/cluster/Entity"

@@ -9,7 +9,7 @@
  * would keep the shard until the end of the pause, and then drop the calls without a reply. This module ends the pause
  * early, and makes the callers repeat the dropped calls.
  */
-import { monotonicMillis } from "@effect-gossip/core/internal"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Envelope from "effect/cluster/Envelope"

@@ -8,7 +8,7 @@
  *
  * Both wrappers also record each call in `OpenCalls`, so that the runner can answer it if Effect Cluster drops it.
  */
-import { makeWarn } from "@effect-gossip/core/internal"
+import { makeWarn } from "@effect-gossip/core/AddOn"
 import * as Cause from "effect/Cause"
 import { EntityNotAssignedToRunner } from "effect/cluster/ClusterError"
 import { CurrentAddress, KeepAliveLatch, KeepAliveRpc } from "effect/cluster/Entity"

@@ -12,8 +12,8 @@
  *   replies that it could not finish the call (see `repeats.ts`).
  * - `Runners` sends each attempt. Effect Cluster also repeats calls by itself, so only this service sees all attempts.
  */
-import { monotonicMillis } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"

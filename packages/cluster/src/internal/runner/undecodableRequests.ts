@@ -3,7 +3,7 @@
  * answers such a request with a `MalformedMessage`, which has an empty message, and logs nothing. With the option
  * `discard`, the request would leave no trace in any process.
  */
-import { makeWarn } from "@effect-gossip/core/internal"
+import { makeWarn } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { MalformedMessage } from "effect/cluster/ClusterError"
 import * as Message from "effect/cluster/Message"

@@ -5,7 +5,7 @@
  * option for it. So this module gives `Sharding` a `Clock` that recognizes the pause by its length and by a log
  * annotation of the acquisition loop, and sleeps for a shorter time.
  */
-import { warnOnceOfEffectChange } from "@effect-gossip/core/internal"
+import { warnOnceOfEffectChange } from "@effect-gossip/core/AddOn"
 import { Clock } from "effect/Clock"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import * as Context from "effect/Context"

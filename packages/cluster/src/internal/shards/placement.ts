@@ -2,9 +2,9 @@
  * Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. A wake-up is an internal
  * call that makes an entity run its due timers.
  */
-import { LocalMachine } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Status } from "@effect-gossip/core/node/Status"
+import { NodeDatabase } from "@effect-gossip/lease/internal"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"
 import * as EntityId from "effect/cluster/EntityId"
@@ -27,7 +27,7 @@ export const shardsOf = (groups: ReadonlyArray<string>, shardsPerGroup: number):
 export interface Node {
   readonly id: string
   readonly status: Status["Service"]
-  readonly machine: LocalMachine
+  readonly databases: NodeDatabase
   /** The shards that this runner can host. */
   readonly shards: ReadonlyArray<ShardId>
   readonly maxResidentEntities: number | "unbounded"
@@ -62,7 +62,7 @@ export const layerNode = Layer.effect(
       id,
       maxResidentEntities,
       status: yield* Status,
-      machine: yield* LocalMachine,
+      databases: yield* NodeDatabase,
       shards: shardsOf(assignedShardGroups, shardsPerGroup),
       allShards: shardsOf(availableShardGroups, shardsPerGroup),
       shardsPerGroup

@@ -1,7 +1,9 @@
 /** Shows the shards of this runner in the status document of its node, and in its log. */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Status } from "@effect-gossip/core/node/Status"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
+import * as Clock from "effect/Clock"
 import * as ShardId from "effect/cluster/ShardId"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
@@ -9,6 +11,12 @@ import { CurrentLogAnnotations } from "effect/References"
 import { HoldsLock } from "../locks.ts"
 
 const remedy = "Check that the runner can reach its lease store or database"
+
+/**
+ * For this many milliseconds after a move, a runner claims no shards in its status. A shard that moves between the
+ * writing of two documents appears in both, although it has only one owner.
+ */
+const settlingTime = 10_000
 
 const reasonOf = (cause: Cause.Cause<unknown>): string => {
   const error = Cause.squash(cause)
@@ -25,12 +33,20 @@ export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
   const holds = yield* HoldsLock
   const { availableShardGroups: groups, shardsPerGroup: total } = yield* ShardingConfig
   const { id: node } = yield* (yield* Membership).self
+  const clock = yield* Clock.Clock
+  let movedAt = -Infinity
 
   yield* status.add(Effect.sync(() => {
     // Check the locks, because after a freeze `hosted` still contains shards whose locks are lost.
     const held = Array.from(hosted, ShardId.fromString).filter(holds).sort((a, b) => a.id - b.id)
     const idsOf = (group: string) => held.filter((shard) => shard.group === group).map(({ id }) => id)
-    return { shards: groups.map((group) => ({ group, total, hosted: idsOf(group) })) }
+    const claim = {
+      kind: "ShardsWithTwoOwners",
+      items: monotonicMillis(clock) - movedAt < settlingTime ? [] : held.map(String),
+      problem: `of ${total * groups.length} shards have several owners, so their entities run twice`,
+      remedy: "Give all runners the same lease store or database, and restart the runners that had another one."
+    }
+    return { claims: [claim], sections: { shards: groups.map((group) => ({ group, total, hosted: idsOf(group) })) } }
   }))
 
   let before = new Set<string>()
@@ -39,6 +55,7 @@ export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
     const released = before.size + taken - hosted.size
     if (taken + released === 0) return
     before = new Set(hosted)
+    movedAt = monotonicMillis(clock)
     const moves = [taken > 0 && `taken ${taken}`, released > 0 && `released ${released}`].filter(Boolean).join(" and ")
     const message = `${node} has ${moves} ${(released || taken) === 1 ? "shard" : "shards"}, and hosts ${hosted.size}`
     status.recordUnsafe({ kind: "ShardsMoved", node, message })

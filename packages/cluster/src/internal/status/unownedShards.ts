@@ -23,6 +23,9 @@ const remedy = "Check that the runners reach each other, and their lease store o
   "All processes need the same option `storage` of `GossipCluster.layer`. " +
   "An entity that is slow to stop also holds up its shard"
 
+/** A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. */
+const symptomOf = ["Split", "WrongLeases"]
+
 export const layer = Layer.effectDiscard(Effect.gen(function*() {
   const status = yield* ClusterStatus
   const config = yield* ShardingConfig
@@ -39,7 +42,7 @@ export const layer = Layer.effectDiscard(Effect.gen(function*() {
     `for example ${overdue[0]}. Calls to their entities wait.`
   yield* (yield* Status).addProblems(
     { kind: "ShardsWithoutOwner", severity: "Error" },
-    () => overdue.length === 0 ? [] : [{ nodes: [node], message: describe(), remedy: `${remedy}.` }]
+    () => overdue.length === 0 ? [] : [{ nodes: [node], symptomOf, message: describe(), remedy: `${remedy}.` }]
   )
 
   const check = Effect.gen(function*() {

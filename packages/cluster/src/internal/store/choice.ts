@@ -3,10 +3,10 @@
  * entity, which would then use the default store.
  */
 import { InvalidOption } from "@effect-gossip/core/Gossip"
-import { fail } from "@effect-gossip/core/internal"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { fail } from "../invalidOption.ts"
 
 type Choice = "provided" | "default"
 

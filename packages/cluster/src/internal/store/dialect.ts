@@ -1,5 +1,5 @@
 /** The tables of the SQL store, and the parts of its statements that differ between databases. */
-import { Names } from "@effect-gossip/core/internal"
+import { Names } from "@effect-gossip/lease/internal"
 import type * as Effect from "effect/Effect"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { SqlError } from "effect/sql/SqlError"

@@ -2,7 +2,7 @@
  * The entity store of a simulated process. All nodes share one store in memory, and reach it through a simulated link
  * that adds latency and outages.
  */
-import { EntityStoreLink } from "@effect-gossip/testkit/SimulatedLeaseStore"
+import * as SimulatedStore from "@effect-gossip/testkit/SimulatedStore"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -11,9 +11,9 @@ import { EntityStore, EntityStoreError, makeMemory } from "../../EntityStore.ts"
 /** Connects to the store in the context. */
 export const connect = Effect.gen(function*() {
   const server = yield* EntityStore
-  const link = yield* EntityStoreLink
+  const link = yield* SimulatedStore.link("entities")
   const call = <A>(operation: EntityStoreError["operation"], effect: Effect.Effect<A, EntityStoreError>) =>
-    link.call(effect, (cause) => new EntityStoreError({ operation, cause }))
+    link(effect, (cause) => new EntityStoreError({ operation, cause }))
 
   return EntityStore.of({
     claim: (claims, owner) => call("claim", server.claim(claims, owner)),

@@ -1,11 +1,12 @@
 /** Opens the entity store in the database of a `SqlClient`. */
-import { entityVersion, type FormatVersion } from "@effect-gossip/core/internal"
+import type { FormatVersion } from "@effect-gossip/lease/internal"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { SqlError } from "effect/sql/SqlError"
 import { EntityStoreError, type Operations } from "./contract.ts"
 import { namesOf } from "./dialect.ts"
+import { entityVersion } from "./entityVersion.ts"
 import { make as makeOperations } from "./operations.ts"
 import * as Postgres from "./postgres.ts"
 import * as Sqlite from "./sqlite.ts"

@@ -1,6 +1,5 @@
 /** Creates the tables of the SQL store, and checks that this release can use the tables that it finds. */
-import { type FormatVersion, StoredRecords } from "@effect-gossip/core/internal"
-import { SqlColumns } from "@effect-gossip/lease/internal"
+import { type FormatVersion, SqlColumns, StoredRecords } from "@effect-gossip/lease/internal"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { SqlClient } from "effect/sql/SqlClient"

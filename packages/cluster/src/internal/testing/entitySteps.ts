@@ -1,5 +1,5 @@
 /** Shows the calls and moves of entities in the timeline of a simulation. Only `ClusterTest` uses this layer. */
-import { ActionObserver, type CustomAction } from "@effect-gossip/core/internal/testing"
+import { ActionObserver, type CustomAction } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { CurrentAddress } from "effect/cluster/Entity"

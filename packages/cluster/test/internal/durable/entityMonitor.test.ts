@@ -1,5 +1,6 @@
 /** Durable entities in the status, the metrics and the spans. */
 import { Status } from "@effect-gossip/core"
+import { AddOns } from "@effect-gossip/dashboard/internal"
 import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Metric, Schema, Tracer } from "effect"
@@ -63,7 +64,7 @@ type Sim = Simulation.Simulation<ClusterTest.Services>
 const statusOf = Effect.fnUntraced(function*(sim: Sim) {
   const document = yield* sim.peek("n0", Status.Status.use(({ get }) => get))
   assert.notInclude(JSON.stringify(document), "secret")
-  return { ...document.entities[0]!, problems: document.problems.map(({ kind }) => kind) }
+  return { ...AddOns.entitiesOf(document)[0]!, problems: document.problems.map(({ kind }) => kind) }
 })
 
 const test = <E>(title: string, body: (sim: Sim, spans: ReadonlyArray<Tracer.Span>) => Effect.Effect<void, E>) =>

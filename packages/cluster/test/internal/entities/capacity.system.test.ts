@@ -1,5 +1,6 @@
 /** More ids than `maxResidentEntities`. */
 import { Status } from "@effect-gossip/core"
+import { AddOns } from "@effect-gossip/dashboard/internal"
 import { assert, describe, it } from "@effect/vitest"
 import { Array, Effect, Exit, Layer, Stream } from "effect"
 import { ClusterSchema, Entity, Sharding } from "effect/cluster"
@@ -42,7 +43,7 @@ const run = <E>(
   if (Exit.isFailure(exit)) Effect.runSync(exit)
 }
 
-const loaded = (sim: Sim) => Effect.map(statusOf(sim), ({ entities }) => entities[0]!.active)
+const loaded = (sim: Sim) => Effect.map(statusOf(sim), (document) => AddOns.entitiesOf(document)[0]!.active)
 
 describe.each([false, true])("with a message storage: %s", (persistMessages) => {
   it("any number of durable ids stops no call or timer, and their states stay bounded", () =>

@@ -1,11 +1,11 @@
 /** The data of durable entities that another release has written, or will read. */
-import { entityVersion } from "@effect-gossip/core/internal"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe, expect, it } from "@effect/vitest"
 import { Effect, References, Schema } from "effect"
 import { RecentCalls } from "../../../src/internal/durable/calls/recentCalls.ts"
 import * as Row from "../../../src/internal/durable/state/row.ts"
 import { TimerCalls } from "../../../src/internal/durable/timers/timerCalls.ts"
+import { entityVersion } from "../../../src/internal/store/entityVersion.ts"
 import { put, writeOf } from "../../support/entityStoreSuite.ts"
 import { suite } from "../../support/otherReleasesSuite.ts"
 import { advance, makeStore, startBox } from "../durable/alone.ts"

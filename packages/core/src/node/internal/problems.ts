@@ -34,7 +34,7 @@ const toSentence = (text: string, names: ReadonlyArray<string | undefined>): str
 
 /** Divides the text of a warning into cause and remedy. */
 export const toProblem = (self: string, warning: string, diagnosis: Diagnosis): Problem => {
-  const { about, kind, nodes = [self], severity = "Warning", text = warning } = diagnosis
+  const { about, kind, nodes = [self], severity = "Warning", symptomOf, text = warning } = diagnosis
   const remedy = diagnosis.remedy ?? /\. ([A-Z].*)/s.exec(text)?.[1] ?? "Read the log of this node"
   const message = text.endsWith(`. ${remedy}`) ? text.slice(0, -remedy.length - 1) : text
   return {
@@ -42,6 +42,7 @@ export const toProblem = (self: string, warning: string, diagnosis: Diagnosis): 
     severity,
     nodes,
     ...about !== undefined && { about },
+    ...symptomOf && { symptomOf },
     message: toSentence(message, [...nodes, about]),
     remedy: toSentence(remedy, [])
   }

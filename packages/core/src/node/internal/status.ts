@@ -111,7 +111,7 @@ export const make: (
       problems: problems.sort(errorsFirst),
       events: events.latest()
     }
-    // Add the metadata and the sections after the limits have been applied, because their size is already limited.
+    // Add the metadata and the sections after the limits have been applied, because their sources limit their size.
     return {
       ...clip(limitRows(document)),
       metadata: Object.fromEntries(all.flatMap((part) => Object.entries(part.metadata ?? {}))),

@@ -1,5 +1,4 @@
 /** The schema of the status document. The public module `Status` re-exports these schemas. */
-import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 
 const Count = Schema.Int
@@ -20,6 +19,11 @@ export const Problem = Schema.Struct({
   nodes: Schema.Array(Schema.String),
   /** Tells problems of one kind apart: for example the name of a collection. */
   about: Schema.optionalKey(Schema.String),
+  /**
+   * Kinds of problems that explain this one. `Overview` hides this problem if one of them names the node that reports it.
+   * The kind `Split` stands for each problem that separates the node from the cluster, such as `WrongKey`.
+   */
+  symptomOf: Schema.optionalKey(Schema.Array(Schema.String)),
   /** A sentence that states the cause. */
   message: Schema.String,
   /** A sentence that states what to do. */
@@ -40,7 +44,7 @@ export type Problem = typeof Problem.Type
  */
 export const Event = Schema.Struct({
   at: Millis,
-  /** For example a tag of `MembershipEvent`, `LeaseGranted`, `LeaseLost`, `ShardsMoved` or `Stalled`. */
+  /** For example a tag of `MembershipEvent`, or `Stalled`. */
   kind: Schema.String,
   /** The name of the node that the event is about. */
   node: Schema.String,
@@ -120,27 +124,6 @@ const Collection = Schema.Struct({
   lag: Schema.optionalKey(Millis)
 })
 
-const Shards = Schema.Struct({
-  group: Schema.String,
-  /** Number of shards in the group. Their ids start at 1. */
-  total: Count,
-  /** The ids of the shards that this node hosts. */
-  hosted: Schema.Array(Count)
-})
-
-const Entities = Schema.Struct({
-  type: Schema.String,
-  /** Number of entities that this node has in memory. */
-  active: Count,
-  /** Number of commits since the start of this node, and the sum of their times. */
-  commits: Count,
-  commitMillis: Millis,
-  /** Number of entities with a timer that is late. */
-  overdueTimers: Count,
-  /** Number of writes that the store has refused since the start of this node, because the entity had a newer owner. */
-  refusedWrites: Count
-})
-
 /**
  * The document in which a node describes itself. It contains no keys, and none of the application's messages or
  * replicated data.
@@ -160,7 +143,7 @@ export const Document = Schema.Struct({
   startedAt: Millis,
   /** The time at which the node has written this document. */
   writtenAt: Millis,
-  /** Settings by name, such as `membership`, `protection`, `seeds` and `leases`. */
+  /** Settings by name, such as `membership`, `protection` and `seeds`. */
   settings: Schema.Record(Schema.String, Schema.String),
   /** The missing conditions of `Readiness`. The node is ready if the list is empty. */
   notReady: Schema.Array(Schema.Struct({ name: Schema.String, reason: Schema.String })),
@@ -175,11 +158,26 @@ export const Document = Schema.Struct({
   connections: Schema.Array(Connection),
   topics: Schema.Array(Topic),
   collections: Schema.Array(Collection),
-  /** The leases that this node holds, without those of shards. */
-  leases: Schema.Array(Schema.Struct({ name: Schema.String, token: Schema.Int })),
-  shards: Schema.Array(Shards),
-  /** One row for each type of durable entities that this node hosts. The previous release does not send this list. */
-  entities: Schema.Array(Entities).pipe(Schema.withDecodingDefaultKey(Effect.succeed([]))),
+  /**
+   * Values on which all nodes must agree. If they differ, `Overview` reports a problem of this `kind`, and names the
+   * nodes that differ from the majority. `value` completes the sentence "n1 uses ...".
+   */
+  agreements: Schema.Array(Schema.Struct({ kind: Schema.String, value: Schema.String, remedy: Schema.String })),
+  /**
+   * Things that only one node may hold at a time. If two nodes list the same item under one `kind`, `Overview` reports a
+   * problem of that kind. Its message is the number of such items, followed by the text `problem`. For example, "queues have
+   * several consumers" gives "2 queues have several consumers".
+   *
+   * Nodes write their documents at slightly different times. So leave out the items that have moved in the last seconds.
+   */
+  claims: Schema.Array(
+    Schema.Struct({
+      kind: Schema.String,
+      items: Schema.Array(Schema.String),
+      problem: Schema.String,
+      remedy: Schema.String
+    })
+  ),
   /** The latest stalls of the event loop. `at` is the end of a stall. */
   stalls: Schema.Array(Schema.Struct({ at: Millis, millis: Millis })),
   /** The latest events, oldest first. */

@@ -1,5 +1,6 @@
 /** Decides which HTTP requests may see or change a cluster. The public module `GossipHttp` re-exports the guard. */
 import { sha256 } from "@noble/hashes/sha2.js"
+import { timingSafeEqual } from "effect/crypto/Mac"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import type { Headers } from "effect/http/Headers"
@@ -80,8 +81,7 @@ const readToken = Effect.fnUntraced(function*(options: GuardOptions) {
  */
 const matcher = (token: string) => {
   const expected = sha256(toUtf8(token))
-  return (shown: string): boolean =>
-    sha256(toUtf8(shown)).reduce((difference, byte, index) => difference | byte ^ expected[index]!, 0) === 0
+  return (shown: string): boolean => timingSafeEqual(sha256(toUtf8(shown)), expected)
 }
 
 const credentialsOf = ({ authorization = "" }: Headers) => {

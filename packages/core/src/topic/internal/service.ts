@@ -76,7 +76,7 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
         maxDetectionTime,
         hasAntiEntropy,
         nackDelay: Math.max(minNackDelay, settings.antiEntropy.settling / 2),
-        sendsNacks: hasAntiEntropy && broadcastOptions.pacing?.asksPublishers !== false
+        sendsNacks: hasAntiEntropy && settings.antiEntropy.asksPublishers
       })
   )
 

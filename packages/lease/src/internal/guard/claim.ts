@@ -4,11 +4,11 @@
  * is called a rival. `storeGuard.ts` describes the check for rivals.
  */
 import { Address } from "@effect-gossip/core/Address"
-import { Uint48 } from "@effect-gossip/core/internal"
 import type { Answer } from "@effect-gossip/core/node/LocalNode"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
+import { Uint48 } from "../fields.ts"
 
 /** The name of the announcement. */
 export const claimName = "effect-gossip/leases"

@@ -2,12 +2,13 @@
  * Checks and raises the format record of a lease store. This record holds the format version of all other records in
  * the store. `internal/formatVersion.ts` in `core` has the rules for these versions.
  */
-import { type FormatVersion, StoredRecords } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import { fail, LeaseStoreFailed } from "../../errors.ts"
 import type { LeaseStore } from "../../LeaseStore.ts"
+import type { FormatVersion } from "./storedRecords.ts"
+import * as StoredRecords from "./storedRecords.ts"
 
 /** The version of the records in a lease store, including those of discovery, and of their SQL table. */
 export const leaseVersion: FormatVersion = { written: 1, oldest: 1, newest: 1 }

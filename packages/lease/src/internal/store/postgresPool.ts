@@ -14,7 +14,6 @@
  * A `SqlClient` has no method that evicts a connection. But the driver closes a connection that returns to the pool
  * with an open transaction. So this module evicts a connection by sending `BEGIN`, and then releasing it.
  */
-import { monotonicMillis } from "@effect-gossip/core/internal"
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -25,6 +24,7 @@ import * as Scope from "effect/Scope"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
+import { monotonicMillis } from "../monotonicTime.ts"
 
 interface Stats {
   readonly idle: number

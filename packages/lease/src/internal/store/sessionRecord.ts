@@ -3,9 +3,9 @@
  * record regularly. If it stops doing so, other processes delete the record, and can then take its leases.
  */
 import { Address } from "@effect-gossip/core/Address"
-import { NodeId } from "@effect-gossip/core/internal"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
+import { NodeId } from "../fields.ts"
 
 /** The key of a session is this prefix and a random id. */
 export const sessionPrefix = "session-"

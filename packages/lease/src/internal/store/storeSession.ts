@@ -2,7 +2,7 @@
  * Creates, renews and deletes the session of this process. A session is the record in a lease store with which a
  * process shows that it is running.
  */
-import { secretBytes, withinAtStop } from "@effect-gossip/core/internal"
+import { secretBytes, withinAtStop } from "@effect-gossip/core/AddOn"
 import { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"

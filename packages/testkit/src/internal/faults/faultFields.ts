@@ -7,7 +7,7 @@ import type { At } from "../../Fault.ts"
 export const year = 365 * 24 * 60 * 60 * 1000
 export const Millis = Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: year }))
 
-/** Default delay of a late answer of the lease store, in milliseconds. */
+/** Default delay of a late answer of a store, in milliseconds. */
 export const defaultLateness = 1000
 
 /** Start of a fault, in milliseconds after the start of the schedule. */

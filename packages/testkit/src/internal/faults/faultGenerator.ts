@@ -9,7 +9,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
 import type { Fault, Group, Kind, Schedule } from "../../Fault.ts"
 import type * as Operation from "../../Operation.ts"
-import { OutageMode } from "../../SimulatedLeaseStore.ts"
+import { OutageMode } from "../../SimulatedStore.ts"
 import * as OperationGenerator from "./operationGenerator.ts"
 
 /** Bounds of the generated schedules. Times are in milliseconds. */
@@ -17,7 +17,7 @@ export interface Bounds {
   readonly nodes: ReadonlyArray<string>
   /** Number of all nodes, including those that no fault may target. */
   readonly size: number
-  readonly kinds: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | "EntityStoreOutage">
+  readonly kinds: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | `StoreOutage:${string}`>
   readonly operations: ReadonlyArray<Operation.Kind>
   readonly maxOperations: number
   readonly minFaults: number
@@ -175,24 +175,27 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
       )
     )
   const spoofing = Schema.TaggedStruct("Link", { at, for: span, group, link: Schema.Struct({ spoofing: probability }) })
-  const atEntityStore = { at, for: span, group: other, store: Schema.Literal("entities") }
-  const entityStoreOutage = Schema.Union(OutageMode.literals.map((mode) =>
+  const atStore = (store: string) => ({ at, for: span, group: other, store: Schema.Literal(store) })
+  const outageOf = (store: string) => Schema.Union(OutageMode.literals.map((mode) =>
     mode === "late"
       ? Schema.TaggedStruct("StoreOutage", {
-        ...atEntityStore,
+        ...atStore(store),
         mode: Schema.Literal(mode),
         by: Schema.Literals(lateness)
       })
-      : Schema.TaggedStruct("StoreOutage", { ...atEntityStore, mode: Schema.Literal(mode) })
+      : Schema.TaggedStruct("StoreOutage", { ...atStore(store), mode: Schema.Literal(mode) })
   ))
-  const schemas = { ...kinds, Spoofing: spoofing, EntityStoreOutage: entityStoreOutage }
+  const schemas = { ...kinds, Spoofing: spoofing }
   const killsToo = bounds.kinds.includes("Crash") && bounds.kinds.includes("Kill")
   const drawn = bounds.kinds
     .filter((kind) => !killsToo || kind !== "Kill")
     .filter((kind) => bounds.size > 1 || (kind !== "Partition" && kind !== "OneWayPartition"))
     .filter((kind) => bounds.nodes.length > 1 || kind !== "MissingLink")
   const fault = Schema.Union(
-    drawn.map((kind): Schema.Codec<Fault> => kind === "MissingLink" ? missingLink() : schemas[kind])
+    drawn.map((kind): Schema.Codec<Fault> => {
+      if (kind === "MissingLink") return missingLink()
+      return kind in schemas ? schemas[kind as keyof typeof schemas] : outageOf(kind.slice("StoreOutage:".length))
+    })
   )
   const schedule = Schema.Array(fault).check(
     Schema.isMinLength(bounds.minFaults),

@@ -307,7 +307,7 @@ const makeApply = <R>(
         case "ResetConnections":
           return yield* onNetwork(fault.group, fault.from, "all", network.resetConnections)
         case "StoreOutage":
-          return yield* nodes.leaseStore.outage(fault.mode, fault.group, fault.by, fault.store)
+          return yield* nodes.stores.outage(fault.mode, fault.group, fault.by, fault.store)
         case "Lookups": {
           const group = yield* addresses(fault.group, "all")
           const { reset } = yield* orInvalid(withoutNotes(trace, network.setLookups(group, fault.lookups)))

@@ -63,8 +63,7 @@ export const format = (fault: Fault): string => {
     case "StoreOutage": {
       const late = fault.mode === "late" ? ` ${seconds(fault.by ?? defaultLateness)} late` : ""
       const callers = names(fault.group ?? ["all nodes"])
-      const store =
-        { leases: "the lease store", entities: "the entity store", both: "the store" }[fault.store ?? "both"]
+      const store = fault.store === undefined ? "the store" : `the store ${fault.store}`
       return `${store} ${outages[fault.mode]} calls of ${callers}${late} ${during(fault)}`
     }
     case "RollingDeploy": {

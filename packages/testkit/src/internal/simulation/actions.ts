@@ -78,8 +78,6 @@ export const describeFailure = (cause: Cause.Cause<unknown>): string => {
     : messageOf(error)
 }
 
-const leaseVerbs = { Granted: "gets", Lost: "loses", Released: "releases" }
-
 /**
  * Returns a function that makes the `ActionObserver` of a process: the hook through which the library reports each
  * action. The observer ignores all actions once `isAlive` returns false. This is needed because the simulation still
@@ -92,7 +90,7 @@ export const actionObservers = (trace: Trace) => {
   let count = 0
   return (node: string, isAlive: () => boolean): ActionObserver => {
     const isShown = () => trace.recorder !== undefined && isAlive()
-    const showInstant = (kind: CustomAction["kind"] | "Lease", text: string) => {
+    const showInstant = (kind: CustomAction["kind"], text: string) => {
       const id = count++
       trace.show({ _tag: "ActionBegan", id, node, kind, text })
       trace.show({ _tag: "ActionEnded", id, isFailure: false, outcome: "" })
@@ -113,11 +111,6 @@ export const actionObservers = (trace: Trace) => {
         }),
       report: (action) => {
         if (isShown()) showInstant(action.kind, describe(action))
-      },
-      leasesChanged: (change, names) => {
-        if (!isShown()) return
-        const leases = names.length === 1 ? `the lease ${preview(names[0])}` : `the leases ${preview(names)}`
-        showInstant("Lease", `${leaseVerbs[change]} ${leases}`)
       }
     }
   }

@@ -117,7 +117,7 @@ export const actions = {
   Write: { glyph: "square", colour: "action", words: "write" },
   Publish: { glyph: "up", colour: "action", words: "publish" },
   Call: { glyph: "diamond", colour: "action", words: "call" },
-  Lease: { glyph: "ring", colour: "action", words: "lease" },
+  Lock: { glyph: "ring", colour: "action", words: "lock" },
   Timer: { glyph: "clock", colour: "action", words: "timer" },
   Move: { glyph: "arrow", colour: "action", words: "move" }
 } as const satisfies Record<string, Omit<Look, "weight">>

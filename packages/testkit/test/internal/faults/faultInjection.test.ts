@@ -1,5 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
+import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -489,7 +490,7 @@ describe("outages of the store", () => {
       }]
     ] as const
   )("in the mode %s, a write %s", (mode, _, expected) => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runUnsafe({ nodes: 2, layer: LeaseTest.layerStore }, (sim) =>
       Effect.gen(function*() {
         const by = mode === "late" ? "3 seconds" : undefined
         yield* sim.inject(Fault.storeOutage({ mode, by, group: ["n0"], for: "2 seconds" }))

@@ -8,7 +8,7 @@
  * 4. The call releases the mutex, and the result waits until the store has all changes so far. This wait is called the
  *    **gate**.
  */
-import { monotonicMillis } from "@effect-gossip/core/internal"
+import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Deferred from "effect/Deferred"

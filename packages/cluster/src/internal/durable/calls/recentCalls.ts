@@ -4,7 +4,7 @@
  * A calling process numbers its calls, and gives each open call a **slot**. It reuses a slot only after the call in it
  * has ended, so the entity has to keep only the last call of each slot.
  */
-import { StoredRecords } from "@effect-gossip/core/internal"
+import { StoredRecords } from "@effect-gossip/lease/internal"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type { CallId } from "../../messages/callIds.ts"

@@ -4,7 +4,7 @@
  * Each stored object can have further fields, which a later release has added. These fields must survive a rollback to
  * this release. So always change such an object by spreading it, as in `{ ...timer, failures }`.
  */
-import { StoredRecords } from "@effect-gossip/core/internal"
+import { StoredRecords } from "@effect-gossip/lease/internal"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"

@@ -9,7 +9,7 @@
  *
  * No runner ends the session of another, and the application's connections are not changed.
  */
-import { warnOnceOfEffectChange } from "@effect-gossip/core/internal"
+import { warnOnceOfEffectChange } from "@effect-gossip/core/AddOn"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import type { MachineId } from "effect/cluster/MachineId"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"

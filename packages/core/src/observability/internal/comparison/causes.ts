@@ -82,9 +82,12 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
       .filter(({ kind, severity }) => severity === "Error" && (separations.has(kind) || kind === "Split"))
       .flatMap(({ nodes }) => nodes)
   )
-  // The nodes whose lease store differs from that of the others.
-  const rivals = new Set(compared.filter(({ kind }) => kind === "WrongLeases").flatMap(({ nodes }) => nodes))
-  const stalled = new Set(reported.filter(({ kind }) => kind === "Stalled").map(({ reporter }) => reporter))
+  // The nodes that each kind of problem names. For a kind that the comparison finds, the reports do not count.
+  const trusted = [...compared, ...reported.filter(({ kind }) => !comparedKinds.has(kind))]
+  const namedBy = new Map<string, ReadonlySet<string>>(
+    groupBy(trusted, ({ kind }) => kind).map((group) => [group[0]!.kind, new Set(group.flatMap(({ nodes }) => nodes))])
+  )
+  namedBy.set("Split", apart)
   const blockedLinks = new Set(
     reported.filter(({ kind }) => kind === "BlockedTcp")
       .flatMap(({ nodes, reporter }) => nodes.map((node) => linkOf(reporter, node)))
@@ -104,11 +107,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
     if (symptomsOfBlockedTcp.has(kind)) return !nodes.some((node) => blockedLinks.has(linkOf(reporter, node)))
-    // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.
-    if (kind === "LeaseStoreFails" && stalled.has(reporter)) return false
-    // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. Its
-    // report of shards without an owner is therefore only a symptom.
-    if (kind === "ShardsWithoutOwner") return !apart.has(reporter) && !rivals.has(reporter)
+    if (problem.symptomOf?.some((cause) => namedBy.get(cause)?.has(reporter))) return false
     return kind !== "NotReady" || !explained.has(reporter)
   }
   // Removes the members that still run from a report about dead or suspected members. The comparison has a more precise
@@ -120,8 +119,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
   }
   const causes = reported.filter(isCause).flatMap(withoutRunning)
   const merged = groupBy(causes, ({ about, kind }) => `${kind} ${about}`).map(merge)
-  // List `ShardsWithoutOwner` last, because shards lose their owners as a result of another problem.
-  const isEffect = ({ kind }: Problem) => kind === "ShardsWithoutOwner"
-  const all = [...compared, ...merged]
-  return [...all.filter((one) => !isEffect(one)), ...all.filter(isEffect)]
+  // List the likely causes first. A problem that many other kinds can explain is probably only a symptom.
+  const countCauses = ({ symptomOf = [] }: Problem) => symptomOf.length
+  return [...compared, ...merged].sort((a, b) => countCauses(a) - countCauses(b))
 }

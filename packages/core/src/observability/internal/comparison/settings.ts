@@ -64,13 +64,16 @@ const rules: ReadonlyArray<Rule> = [
     kind: "WrongProtocol",
     describe: ({ settings: { membership } }) => membership && `the membership protocol ${membership}`,
     remedy: "Give all nodes the same `membership` (GOSSIP_MEMBERSHIP)."
-  },
-  {
-    kind: "WrongLeases",
-    describe: ({ settings }) => settings["leases"],
-    remedy: "Give all nodes the same lease store."
   }
 ]
+
+/** Returns a rule for each kind of agreement that a node asks for. */
+const rulesOf = (documents: Documents): Array<Rule> =>
+  groupBy(documents.flatMap(({ agreements }) => agreements), ({ kind }) => kind).map(([first]) => ({
+    kind: first!.kind,
+    remedy: first!.remedy,
+    describe: ({ agreements }) => agreements.find(({ kind }) => kind === first!.kind)?.value
+  }))
 
 const check = ({ describe, fits, kind, remedy }: Rule, documents: Documents): Array<Status.Problem> => {
   const groups = groupBy(documents.filter((document) => describe(document) !== undefined), (one) => describe(one)!)
@@ -156,12 +159,11 @@ const checkNames = (documents: Documents): Array<Status.Problem> =>
 
 export const compareSettings = (documents: Documents): Array<Status.Problem> => {
   const [clusters, ...others] = rules
-  // Compare the other settings only within the largest cluster, because another cluster may have its own key and its
-  // own lease store.
+  // Compare the other settings only within the largest cluster, because another cluster may have its own key.
   const [largest = []] = groupBy(documents, ({ cluster }) => cluster).sort((a, b) => b.length - a.length)
   return [
     ...check(clusters!, documents),
-    ...others.flatMap((rule) => check(rule, largest)),
+    ...[...others, ...rulesOf(largest)].flatMap((rule) => check(rule, largest)),
     ...checkLoopback(largest),
     ...checkAddresses(largest),
     ...checkNames(largest)

@@ -1,7 +1,23 @@
-/** Reads records that another release may have written. `formatVersion.ts` has the rules for changing them. */
+/**
+ * Reads records that another release may have written.
+ *
+ * The records of entities and leases follow the rule for files in `formatVersion.ts` of the package `core`.
+ * A new field in their JSON needs no new version, and
+ * neither does a new column that is nullable or has a default. When an older release changes the record, it leaves
+ * the new field as it is, so the field may be outdated after a rollback.
+ *
+ * The entity store and the lease store each have one **format record**. It contains the highest version that a process
+ * may have written to that store. A store without this record has version 1.
+ */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { describeReadable, type FormatVersion, isReadable } from "./formatVersion.ts"
+
+/** This release can read the versions from `oldest` to `newest`, and writes the version `written`. */
+export interface FormatVersion {
+  readonly written: number
+  readonly oldest: number
+  readonly newest: number
+}
 
 /**
  * Returns the version of a store, or the reason why this release must not use the store.
@@ -10,17 +26,16 @@ import { describeReadable, type FormatVersion, isReadable } from "./formatVersio
  * @param place names the store in the reason, for example `the table gossip_leases`
  */
 export const readVersion = (
-  format: FormatVersion,
+  { newest, oldest }: FormatVersion,
   record: string | undefined,
   place: string
 ): Result.Result<number, string> => {
   const version = Number(record ?? 1)
-  if (Number.isInteger(version) && isReadable(format, version)) return Result.succeed(version)
+  if (Number.isInteger(version) && version >= oldest && version <= newest) return Result.succeed(version)
+  const readable = oldest === newest ? `version ${oldest}` : `versions ${oldest} to ${newest}`
   return Result.fail(
     `the data in ${place} has the format version ${record ?? 1}, but this release of effect-gossip reads only `
-      + `${
-        describeReadable(format)
-      }. Run the release that has written the data, or restore a backup from before the upgrade`
+      + `${readable}. Run the release that has written the data, or restore a backup from before the upgrade`
   )
 }
 

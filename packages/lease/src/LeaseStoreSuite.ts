@@ -4,13 +4,13 @@
  *
  * **Gotchas**
  *
- * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
- * `@effect-gossip/testkit` does not export it. Import it by its full path.
+ * This module needs `@effect-gossip/testkit`, `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/lease` does not export it. Import it by its full path.
  *
  * **Example** (Testing a store)
  *
  * ```ts
- * import * as LeaseStoreSuite from "@effect-gossip/testkit/LeaseStoreSuite"
+ * import * as LeaseStoreSuite from "@effect-gossip/lease/LeaseStoreSuite"
  * import { Effect } from "effect"
  * import { layerStore, makeDatabase } from "./MyStore.ts"
  *
@@ -20,16 +20,16 @@
  * @since 0.1.0
  */
 import { MemoryTransport } from "@effect-gossip/core"
-import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
 import { describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as References from "effect/References"
 import type * as Scope from "effect/Scope"
-import { leaseCases } from "./internal/leaseSuite/leaseCases.ts"
-import * as Nodes from "./internal/leaseSuite/leaseNodes.ts"
-import { recordCases } from "./internal/leaseSuite/recordCases.ts"
+import { leaseCases } from "./internal/suite/leaseCases.ts"
+import * as Nodes from "./internal/suite/leaseNodes.ts"
+import { recordCases } from "./internal/suite/recordCases.ts"
+import { LeaseStore } from "./LeaseStore.ts"
 
 /**
  * Options of the suite.

@@ -5,8 +5,6 @@
 import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import { Transport } from "@effect-gossip/core/transport/Transport"
-import { Lease, StoreDiscovery } from "@effect-gossip/lease"
-import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -14,7 +12,9 @@ import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
-import * as Interceptor from "../interceptor.ts"
+import * as Socket from "effect/socket/Socket"
+import { Lease, StoreDiscovery } from "../../index.ts"
+import { LeaseStore } from "../../LeaseStore.ts"
 
 export interface LeaseNode {
   readonly name: string
@@ -30,6 +30,24 @@ const names = ["n1", "n2", "n3"] as const
 export const eventually = <A, E>(effect: Effect.Effect<A, E>, until: (value: A) => boolean) =>
   Effect.repeat(effect, { until, schedule: Schedule.spaced("50 millis") })
 
+/** Wraps a connection, so that its writes wait while the latch is closed. */
+const gatedConnection = ({ reader, writer }: Socket.Socket, link: Latch.Latch) =>
+  Socket.make({
+    reader,
+    writer: Effect.map(writer, (inner): Socket.Writer => ({
+      write: (chunk) => Socket.isCloseEvent(chunk) ? inner.write(chunk) : link.whenOpen(inner.write(chunk)),
+      writeAll: (chunks) => link.whenOpen(inner.writeAll(chunks))
+    }))
+  })
+
+const gatedTransport = (inner: Transport["Service"], link: Latch.Latch): Transport["Service"] => ({
+  ...inner,
+  send: (to, datagram) => link.isOpen() ? inner.send(to, datagram) : undefined,
+  connect: (to) => Effect.map(inner.connect(to), (connection) => gatedConnection(connection, link)),
+  accept: (handler, isReady) =>
+    inner.accept((from, connection) => handler(from, gatedConnection(connection, link)), isReady)
+})
+
 /** Wraps the store and the transport of a node, so that closing the latch `link` isolates the node. */
 const layerGated = (store: LeaseStore["Service"], link: Latch.Latch) =>
   Layer.merge(
@@ -40,9 +58,7 @@ const layerGated = (store: LeaseStore["Service"], link: Latch.Latch) =>
     }),
     Layer.effect(
       Transport,
-      Transport.useSync((inner) =>
-        Interceptor.transport(inner, ({ bytes }) => link.isOpen() ? bytes : new Uint8Array())
-      )
+      Transport.useSync((inner) => gatedTransport(inner, link))
     )
   )
 

@@ -1,11 +1,8 @@
 /**
- * Builds the lease stores of `NodeGossip`: a SQLite file for a local cluster, and the stores `sql` and `kubernetes` of
+ * Builds the lease stores of `LeaseNode`: a SQLite file for a local cluster, and the stores `sql` and `kubernetes` of
  * the option `leaseStore`. Drivers are imported on demand, so that a node does not spend its start on loading a driver
  * that it does not use.
  */
-import { Names } from "@effect-gossip/core/internal"
-import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
-import * as SqlLeaseStore from "@effect-gossip/lease/SqlLeaseStore"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -16,14 +13,15 @@ import type * as Scope from "effect/Scope"
 import { SqlClient } from "effect/sql/SqlClient"
 import { readFile } from "node:fs/promises"
 import * as Path from "node:path"
-import type { Database } from "./database.ts"
+import { LeaseStore } from "../../LeaseStore.ts"
+import * as SqlLeaseStore from "../../SqlLeaseStore.ts"
+import * as Names from "../names.ts"
+import { type Database, openSqlite } from "./database.ts"
 import { invalid, toInvalidOption } from "./invalidOption.ts"
-import type { LocalFolder } from "./localFolder.ts"
-import { openSqlite } from "./localMachine.ts"
 
 /** Opens the store in the SQLite file of a local cluster. */
-export const openFile = Effect.fnUntraced(function*(local: LocalFolder) {
-  const filename = yield* local.leaseFile
+export const openFile = Effect.fnUntraced(function*(folder: string) {
+  const filename = Path.join(folder, "leases.sqlite")
   const advice = `If ${filename} is damaged, stop all processes and delete it`
   const sql = yield* openSqlite(filename, "localDirectory", advice)
   // Turn SQLite's busy timeout off permanently. Otherwise the lease store would turn it off before each statement, and
@@ -63,7 +61,7 @@ export const layerSql = (cluster: string, option: string) =>
     if (Option.isSome(client)) return layerTable(cluster, client.value)
     return yield* invalid(
       option,
-      "sql needs a SqlClient or a URL. Provide a client to NodeGossip.layer, or set GOSSIP_DATABASE_URL"
+      "sql needs a SqlClient or a URL. Provide a client to LeaseNode.layer, or set GOSSIP_DATABASE_URL"
     )
   }))
 
@@ -81,7 +79,7 @@ export const layerKubernetes = (cluster: string, option: string, serviceAccountD
       })
     const ca = yield* read("ca.crt")
     const namespace = (yield* read("namespace")).trim()
-    const Store = yield* Effect.promise(() => import("@effect-gossip/lease/KubernetesLeaseStore"))
+    const Store = yield* Effect.promise(() => import("../../KubernetesLeaseStore.ts"))
     const Http = yield* Effect.promise(() => import("@effect/platform-node/NodeHttpClient"))
     const NodeFileSystem = yield* Effect.promise(() => import("@effect/platform-node/NodeFileSystem"))
     // Use `Layer.fresh` to give the store its own HTTP client. Otherwise it would share one with the application, and

@@ -4,14 +4,18 @@
  * The checked names are those in backticks. An option of `NodeGossip.layer` must appear with its full path, such as
  * `broadcast.maxBytes`. For any other option, the text must also name its owner, such as `Topic.Service`.
  */
+import { Variables } from "@effect-gossip/core/AddOn"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema, SchemaAST } from "effect"
 import { ShardingConfig } from "effect/cluster"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { allFields, knownVariables } from "../src/internal/settings.ts"
+import { ownOptions as leaseOptions } from "../../packages/lease/src/internal/node/settings.ts"
+import { allFields, knownVariables as nodeVariables } from "../../packages/node/src/internal/settings.ts"
 
-const root = path.join(import.meta.dirname, "../../..")
+const knownVariables = [...nodeVariables, ...leaseOptions.map((option) => Variables.nameOf(option))]
+
+const root = path.join(import.meta.dirname, "../..")
 const read = (file: string) => fs.readFileSync(path.join(root, file), "utf8")
 const matches = (text: string, pattern: RegExp) => Array.from(text.matchAll(pattern), ([, name = ""]) => name)
 
@@ -41,6 +45,7 @@ const routes = matches(read("packages/core/src/observability/GossipHttp.ts"), /"
 
 const reachable = new Set([
   ...namesIn(Schema.Struct(allFields).ast),
+  ...leaseOptions,
   ...knownVariables,
   ...exported,
   ...commands,

@@ -1,11 +1,11 @@
 /** Test cases of `LeaseStoreSuite` that run `Lease` on three nodes. They must pass with every `LeaseStore`. */
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type * as Lease from "@effect-gossip/lease/Lease"
-import type { LeaseError } from "@effect-gossip/lease/Lease"
 import { assert } from "@effect/vitest"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
+import type * as Lease from "../../Lease.ts"
+import type { LeaseError } from "../../Lease.ts"
 import { eventually, type LeaseNode } from "./leaseNodes.ts"
 
 const together = { concurrency: "unbounded" } as const

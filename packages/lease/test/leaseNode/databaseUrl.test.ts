@@ -1,17 +1,17 @@
 import { Discovery } from "@effect-gossip/core"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { SqliteClient } from "@effect/sql-sqlite-node"
 import { assert, describe, expectTypeOf, it, vi } from "@effect/vitest"
 import { Context, Effect, Layer, Option, Redacted } from "effect"
 import { SqlClient } from "effect/sql/SqlClient"
 import * as Fs from "node:fs"
 import { inspect } from "node:util"
-import { refusal, start, temporaryDirectory } from "./nodes.ts"
+import { refusal, start, temporaryDirectory } from "../../../node/test/nodes.ts"
 
 const common = { host: "127.0.0.1", port: 0, leaveTimeout: 0, leaseDuration: "5 minutes" } as const
-const Node = (options?: NodeGossip.Options) => NodeGossip.layer({ ...common, ...options })
-const WithLeases = (options?: NodeGossip.Options) => Layer.provideMerge(Lease.layer(), Node(options))
+const Node = (options?: LeaseNode.Options) => LeaseNode.layer({ ...common, ...options })
+const WithLeases = (options?: LeaseNode.Options) => Layer.provideMerge(Lease.layer(), Node(options))
 
 const password = "hunter2"
 /** No server listens on port 1. */
@@ -84,17 +84,17 @@ describe("a node with a database URL", () => {
   it("requires a SqlClient only if the URL may be missing", () => {
     const requirementsOf = <A, E, R>(_: Layer.Layer<A, E, R>) => expectTypeOf<R>()
     const optional = process.env["DATABASE_URL"]
-    requirementsOf(NodeGossip.layer({ databaseUrl: optional })).toBeNever()
-    requirementsOf(NodeGossip.layer({ databaseUrl: unreachable, discovery: "sql" })).toBeNever()
-    requirementsOf(NodeGossip.layer({ databaseUrl: Redacted.make(unreachable), leaseStore: "sql" })).toBeNever()
-    requirementsOf(NodeGossip.layer({ databaseUrl: optional, discovery: "sql" })).toEqualTypeOf<SqlClient>()
+    requirementsOf(LeaseNode.layer({ databaseUrl: optional })).toBeNever()
+    requirementsOf(LeaseNode.layer({ databaseUrl: unreachable, discovery: "sql" })).toBeNever()
+    requirementsOf(LeaseNode.layer({ databaseUrl: Redacted.make(unreachable), leaseStore: "sql" })).toBeNever()
+    requirementsOf(LeaseNode.layer({ databaseUrl: optional, discovery: "sql" })).toEqualTypeOf<SqlClient>()
   })
 
   it.live("names the install command if the driver is missing", () =>
     Effect.gen(function*() {
       vi.doMock("@effect/sql-pg/PgClient", () => Promise.reject(new Error("Cannot find package")))
       yield* Effect.addFinalizer(() => Effect.sync(() => vi.doUnmock("@effect/sql-pg/PgClient")))
-      const manifest = JSON.parse(Fs.readFileSync(new URL("../package.json", import.meta.url), "utf8"))
+      const manifest = JSON.parse(Fs.readFileSync(new URL("../../package.json", import.meta.url), "utf8"))
       const message = yield* refusal(Node({ databaseUrl: unreachable, discovery: "seeds" }))
       assert.include(message, `Run \`npm install @effect/sql-pg@${manifest.peerDependencies["@effect/sql-pg"]}\``)
     }))

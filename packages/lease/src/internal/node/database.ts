@@ -4,8 +4,6 @@
  *
  * The URL contains a password, so no message of this module quotes the URL.
  */
-import { SqlConnections } from "@effect-gossip/lease/internal"
-import { LeaseError, LeaseStoreFailed } from "@effect-gossip/lease/Lease"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -13,8 +11,9 @@ import * as Redacted from "effect/Redacted"
 import { SqlClient } from "effect/sql/SqlClient"
 import type { SqlError } from "effect/sql/SqlError"
 import { fileURLToPath, pathToFileURL } from "node:url"
+import { LeaseError, LeaseStoreFailed } from "../../errors.ts"
+import * as SqlConnections from "../store/sqlConnections.ts"
 import { invalid, toInvalidOption } from "./invalidOption.ts"
-import { openSqlite } from "./localMachine.ts"
 
 export interface Database {
   readonly sql: SqlClient
@@ -94,6 +93,16 @@ const openPostgres = Effect.fnUntraced(function*(text: string) {
     return new LeaseError({ reason: new LeaseStoreFailed({ operation: "open", cause, isOutage }) })
   })
   return { sql, checkConnection } satisfies Database
+})
+
+/**
+ * Opens a SQLite file. The driver is imported only now, so that nodes without SQLite start faster. An error names
+ * `option`, which has chosen the file.
+ */
+export const openSqlite = Effect.fnUntraced(function*(filename: string, option: string, advice: string) {
+  const SqliteClient = yield* Effect.promise(() => import("@effect/sql-sqlite-node/SqliteClient"))
+  const client = yield* Effect.mapError(Layer.build(SqliteClient.layer({ filename })), toInvalidOption(option, advice))
+  return Context.get(client, SqlClient)
 })
 
 const openFile = Effect.fnUntraced(function*(text: string) {

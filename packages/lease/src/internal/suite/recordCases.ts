@@ -2,13 +2,13 @@
  * Test cases of `LeaseStoreSuite` that check the operations of a `LeaseStore` directly. Each case gets two stores that
  * use the same storage, as two processes would.
  */
-import type { LeaseError } from "@effect-gossip/lease/Lease"
-import { type LeaseStore, maxValueSize } from "@effect-gossip/lease/LeaseStore"
 import { assert } from "@effect/vitest"
 import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
+import type { LeaseError } from "../../Lease.ts"
+import { type LeaseStore, maxValueSize } from "../../LeaseStore.ts"
 
 type Store = LeaseStore["Service"]
 

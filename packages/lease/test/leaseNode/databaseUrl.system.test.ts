@@ -1,19 +1,19 @@
 import { Status } from "@effect-gossip/core"
 import { Lease } from "@effect-gossip/lease"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, Schedule } from "effect"
 import { execFile } from "node:child_process"
 import * as Fs from "node:fs"
 import { promisify } from "node:util"
-import * as Postgres from "../../../scripts/servers/postgres.ts"
-import { shareServer } from "../../../scripts/servers/shareServer.ts"
-import { refusal, start } from "./nodes.ts"
+import * as Postgres from "../../../../scripts/servers/postgres.ts"
+import { shareServer } from "../../../../scripts/servers/shareServer.ts"
+import { refusal, start } from "../../../node/test/nodes.ts"
 
 const password = "hunter2/@#"
 const common = { host: "127.0.0.1", port: 0, leaveTimeout: 0, leaseDuration: "1 minute" } as const
-const Node = (options: NodeGossip.Options) =>
-  Layer.provideMerge(Lease.layer(), NodeGossip.layer({ ...common, ...options }))
+const Node = (options: LeaseNode.Options) =>
+  Layer.provideMerge(Lease.layer(), LeaseNode.layer({ ...common, ...options }))
 
 /** Starts a server that asks the user `shop` for a password. */
 const startServer = Effect.gen(function*() {
@@ -85,10 +85,10 @@ describe.skipIf(Postgres.isSkipped)("nodes with the URL of a PostgreSQL database
   it.live("leave nothing that keeps their process alive", () =>
     Effect.gen(function*() {
       const program = `import * as Lease from "@effect-gossip/lease/Lease"
-        import * as NodeGossip from "@effect-gossip/node/NodeGossip"
+        import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
         import * as Effect from "effect/Effect"
         import * as Layer from "effect/Layer"
-        const Node = Layer.provide(Lease.layer(), NodeGossip.layer({ cluster: "exit", host: "127.0.0.1" }))
+        const Node = Layer.provide(Lease.layer(), LeaseNode.layer({ cluster: "exit", host: "127.0.0.1" }))
         await Effect.runPromise(Effect.provide(Lease.withLease("job", Effect.void), Node))
         const closedAt = performance.now()
         process.on("exit", () => console.log(performance.now() - closedAt))`

@@ -1,0 +1,230 @@
+/**
+ * Helpers for an add-on: a package that builds on the node, and should behave like a part of it. With them, its options
+ * and its log lines look like those of the node, and it cooperates with the simulator and with `TestClock`. An
+ * application needs none of them.
+ *
+ * @stability unstable
+ * @since 0.1.0
+ */
+import {
+  decode,
+  defaultsOf,
+  duration,
+  integer,
+  requiredDuration,
+  requiredInteger,
+  text,
+  toConfig,
+  withDefault
+} from "./internal/optionSchema.ts"
+import { complete, explain, nameOf, read, secret } from "./internal/variables.ts"
+
+/**
+ * Schemas for options with bounds and defaults. `decode` checks options against such a schema, and fails with an
+ * `InvalidOption` that names the option and its range.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export const OptionSchema = {
+  decode,
+  defaultsOf,
+  duration,
+  integer,
+  requiredDuration,
+  requiredInteger,
+  text,
+  toConfig,
+  withDefault
+}
+
+/**
+ * Reads options from `GOSSIP_` variables, by the rules of the node. For example, `complete` fills a missing option
+ * `poolSize` from `GOSSIP_POOL_SIZE`.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export const Variables = { complete, explain, nameOf, read, secret }
+
+export type {
+  /**
+   * The range of an option that is a duration.
+   *
+   * @category options
+   * @since 0.1.0
+   */
+  DurationBounds
+} from "./internal/optionSchema.ts"
+
+export {
+  /**
+   * Makes the layer of a service that an application must give to another layer. It warns if nothing uses the service,
+   * which usually means that the application has merged the two layers.
+   *
+   * @category layers
+   * @since 0.1.0
+   */
+  layerPart,
+  /**
+   * Prevents the warning of {@link layerPart} for a service that you keep for later.
+   *
+   * @category layers
+   * @since 0.1.0
+   */
+  markAsUsed
+} from "./internal/parts.ts"
+
+export {
+  /**
+   * Tells whether other machines can reach the node, and has the folders of a cluster on one machine.
+   *
+   * @category references
+   * @since 0.1.0
+   */
+  LocalMachine
+} from "./node/localMachine.ts"
+
+export {
+  /**
+   * An operation of the library itself, for {@link ActionObserver}.
+   *
+   * @category references
+   * @since 0.1.0
+   */
+  type Action,
+  /**
+   * Shows the operations of an add-on in the timeline of a simulation. It is `undefined` outside of the simulator.
+   *
+   * @category references
+   * @since 0.1.0
+   */
+  ActionObserver,
+  /**
+   * An operation of an add-on, for {@link ActionObserver}.
+   *
+   * @category references
+   * @since 0.1.0
+   */
+  type CustomAction
+} from "./internal/actions.ts"
+
+export {
+  /**
+   * Reports a defect that an add-on catches and logs, so that a test still fails.
+   *
+   * @category references
+   * @since 0.1.0
+   */
+  ReportDefect
+} from "./internal/defects.ts"
+
+export {
+  /**
+   * Returns a function that logs at most one warning per minute for each subject.
+   *
+   * @category logging
+   * @since 0.1.0
+   */
+  makeWarn
+} from "./internal/warnings.ts"
+
+export {
+  /**
+   * Returns a function that runs at most 10 logging effects per minute, and counts the others.
+   *
+   * @category logging
+   * @since 0.1.0
+   */
+  makeLogLimit
+} from "./internal/listeners.ts"
+
+export {
+  /**
+   * Returns the message of an error and of its innermost cause, without the passwords in them.
+   *
+   * @category logging
+   * @since 0.1.0
+   */
+  describe as describeError
+} from "./internal/causes.ts"
+
+export {
+  /**
+   * Warns that the installed version of Effect behaves differently, and names the versions that are tested.
+   *
+   * @category logging
+   * @since 0.1.0
+   */
+  warnOnceOfEffectChange
+} from "./internal/changedEffect.ts"
+
+export {
+  /**
+   * Limits a wait in a finalizer to some milliseconds. Under `TestClock`, it advances the clock meanwhile.
+   *
+   * @category stopping
+   * @since 0.1.0
+   */
+  withinAtStop
+} from "./internal/timeLimits.ts"
+
+export {
+  /**
+   * Like {@link withinAtStop}, with one limit that several waits share.
+   *
+   * @category stopping
+   * @since 0.1.0
+   */
+  makeTimeBudget
+} from "./internal/timeBudget.ts"
+
+export {
+  /**
+   * Asks 1, 2, 4, 8 and then 16 candidates at a time, until an answer is sufficient (Dean, Barroso 2013).
+   *
+   * @category utils
+   * @since 0.1.0
+   */
+  askInWaves
+} from "./internal/hedgedRequests.ts"
+
+export {
+  /**
+   * A lock for each key. Unlike a `Semaphore`, it serves the waiting fibers strictly in order.
+   *
+   * @category utils
+   * @since 0.1.0
+   */
+  KeyLocks
+} from "./internal/keyLocks.ts"
+
+export {
+  /**
+   * Returns secure random bytes. In a simulation, they come from its seed.
+   *
+   * @category utils
+   * @since 0.1.0
+   */
+  secretBytes
+} from "./internal/secretBytes.ts"
+
+export {
+  /**
+   * Returns a 32-bit hash of a text. Unlike the `Hash` of Effect, it is the same in all releases.
+   *
+   * @category utils
+   * @since 0.1.0
+   */
+  fnv1a
+} from "./internal/hash.ts"
+
+export {
+  /**
+   * Turns a name into at most 45 lower-case letters, digits and hyphens, for the name of a file or a table.
+   *
+   * @category utils
+   * @since 0.1.0
+   */
+  slug
+} from "./internal/names.ts"

@@ -1,0 +1,52 @@
+/**
+ * Reads the sections that the add-ons put into a status document, for the dashboard and for the command line tool. The
+ * functions skip malformed rows, and limit the number of rows, because the document comes from another process.
+ */
+import type * as Status from "@effect-gossip/core/node/Status"
+import * as Schema from "effect/Schema"
+
+const Count = Schema.Int
+const Millis = Schema.Finite
+
+const Lease = Schema.Struct({ name: Schema.String, token: Schema.Int })
+
+const Shards = Schema.Struct({
+  group: Schema.String,
+  /** Number of shards in the group. Their ids start at 1. */
+  total: Count,
+  /** The ids of the shards that this node hosts. */
+  hosted: Schema.Array(Count)
+})
+
+const Entities = Schema.Struct({
+  type: Schema.String,
+  /** Number of entities that this node has in memory. */
+  active: Count,
+  /** Number of commits since the start of this node, and the sum of their times. */
+  commits: Count,
+  commitMillis: Millis,
+  /** Number of entities with a timer that is late. */
+  overdueTimers: Count,
+  /** Number of writes that the store has refused since the start of this node, because the entity had a newer owner. */
+  refusedWrites: Count
+})
+
+/** Each type of durable entities has a section, such as `entities/Cart`. */
+const entityPrefix = "entities/"
+
+export const isOfAddOn = (section: string): boolean =>
+  section === "leases" || section === "shards" || section.startsWith(entityPrefix)
+
+export const usesLeases = ({ sections }: Status.Document): boolean => "leases" in sections
+
+export const usesShards = ({ sections }: Status.Document): boolean => "shards" in sections
+
+const rowsIn = (section: unknown, max: number): Array<unknown> => Array.isArray(section) ? section.slice(0, max) : []
+
+export const leasesOf = ({ sections }: Status.Document) => rowsIn(sections["leases"], 4096).filter(Schema.is(Lease))
+
+export const shardsOf = ({ sections }: Status.Document) => rowsIn(sections["shards"], 64).filter(Schema.is(Shards))
+
+export const entitiesOf = ({ sections }: Status.Document) =>
+  Object.entries(sections).flatMap(([name, row]): Array<unknown> => name.startsWith(entityPrefix) ? [row] : [])
+    .slice(0, 256).filter(Schema.is(Entities))

@@ -1,0 +1,106 @@
+/** Puts a lease store around `NodeGossip.layer`. */
+import { LocalMachine, markAsUsed } from "@effect-gossip/core/AddOn"
+import { Discovery } from "@effect-gossip/core/membership/Discovery"
+import type * as NodeGossip from "@effect-gossip/node/NodeGossip"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import { SqlClient } from "effect/sql/SqlClient"
+import * as Path from "node:path"
+import { LeaseStore } from "../../LeaseStore.ts"
+import * as StoreDiscovery from "../../StoreDiscovery.ts"
+import { NodeDatabase } from "../nodeDatabase.ts"
+import { NodeLeases } from "../nodeLeases.ts"
+import { openSqlite } from "./database.ts"
+import { invalid } from "./invalidOption.ts"
+import * as LeaseStores from "./leaseStores.ts"
+import { ownOptions, type Settings } from "./settings.ts"
+
+/** Provides the store if the start needs it. With only a `databaseUrl` and seeds, `Lease.layer` opens it later. */
+const layerStore = ({ cluster, database, discovery, leaseStore, serviceAccountDirectory }: Settings) => {
+  if (database !== undefined) {
+    return discovery === undefined ? Layer.empty : Layer.effect(LeaseStore, LeaseStores.openDatabase(cluster, database))
+  }
+  // The discoveries `sql` and `kubernetes` bring their lease store, so an error of that store names the discovery.
+  const option = discovery === leaseStore ? "discovery" : "leaseStore"
+  if (leaseStore === "sql") return LeaseStores.layerSql(cluster, option)
+  return leaseStore === "kubernetes"
+    ? LeaseStores.layerKubernetes(cluster, option, serviceAccountDirectory)
+    : Layer.empty
+}
+
+const layerDiscovery = Layer.effect(
+  Discovery,
+  Effect.flatMap(
+    Effect.serviceOption(LeaseStore),
+    (store) => Effect.provideService(StoreDiscovery.make, LeaseStore, Option.getOrThrow(store))
+  )
+)
+
+/** The layers below the node: the store, and the discovery through it. */
+export const layerBelow = (settings: Settings) =>
+  Layer.provideMerge(settings.discovery === undefined ? Layer.empty : Layer.fresh(layerDiscovery), layerStore(settings))
+
+/** Adds the discoveries of `LeaseNode` to the error about a missing discovery. */
+export const withAdvice = (error: NodeGossip.StartError): NodeGossip.StartError => {
+  if (error._tag !== "GossipError" || error.reason._tag !== "InvalidOption") return error
+  const { option, problem } = error.reason
+  if (option !== "discovery" || !problem.includes("GOSSIP_SEEDS")) return error
+  return invalid(
+    option,
+    `${problem}. Instead of seeds, you can set GOSSIP_DATABASE_URL, or GOSSIP_DISCOVERY=kubernetes. ` +
+      "If you provide a SqlClient to the node, set GOSSIP_DISCOVERY=sql"
+  )
+}
+
+/** Returns what `NodeGossip.layer` must know about the store. */
+export const makeExtension = Effect.fnUntraced(function*({ database, discovery, isLocal, leaseStore }: Settings) {
+  const client = database?.sql ?? Option.getOrUndefined(yield* Effect.serviceOption(SqlClient))
+  const sql = leaseStore === "sql" ? client : undefined
+  const isSqlite = sql?.driver.startsWith("sqlite") === true
+  const problem = "uses SQLite, so each machine would have its own leases, and would run every job. "
+    + "Use PostgreSQL. If all processes run on this machine, set GOSSIP_HOST=127.0.0.1"
+  const refusal = database !== undefined
+    ? invalid("databaseUrl", `the URL ${problem}`)
+    : invalid(discovery === "sql" ? "discovery" : "leaseStore", `the SqlClient ${problem}`)
+  return {
+    options: discovery === undefined ? ownOptions : [...ownOptions, "discovery"],
+    facts: { ...discovery && { discovery }, leases: leaseStore ?? (isLocal ? "local" : "none") },
+    defaultPort: discovery === undefined ? undefined : 0,
+    onNetwork: isSqlite ? Effect.fail(refusal) : undefined,
+    // All nodes reach the database, so they can probably also reach each other in that network.
+    ownAddress: sql === undefined || isSqlite ? undefined : {
+      candidates: Effect.map(
+        sql<{ readonly ip: string }>`SELECT host(inet_client_addr()) AS ip`,
+        (rows) => rows.map(({ ip }) => ip)
+      ).pipe(Effect.orElseSucceed(() => [])),
+      reason: "it has the route to the database"
+    }
+  } satisfies NodeGossip.Extension
+})
+
+const makeLeases = Effect.fnUntraced(function*({ cluster, database, leaseDuration: duration }: Settings) {
+  const store = yield* Effect.serviceOption(LeaseStore)
+  if (Option.isSome(store)) return { duration, openStore: Effect.succeed(markAsUsed(store.value)) }
+  if (database !== undefined) {
+    const openStore = yield* LeaseStores.onDemand(LeaseStores.openDatabase(cluster, database))
+    return { duration, openStore, hasUncheckedTable: true }
+  }
+  const { folders } = yield* LocalMachine
+  if (folders === undefined) return { duration }
+  return { duration, openStore: yield* LeaseStores.onDemand(Effect.flatMap(folders.state, LeaseStores.openFile)) }
+})
+
+const makeDatabase = ({ cluster, database }: Settings) =>
+  LocalMachine.useSync(({ folders }): NodeDatabase => ({
+    sharedDatabase: database && { sql: database.sql, cluster },
+    openDatabase: folders && Effect.fnUntraced(function*(name: string) {
+      const filename = Path.join(yield* folders.data, `${name}.sqlite`)
+      const advice = `If ${filename} is damaged, restore it from a backup`
+      return { filename, sql: yield* openSqlite(filename, "localDirectory", advice) }
+    })
+  }))
+
+/** The layers above the node, which tell `Lease.layer` and durable entities where their stores are. */
+export const layerAbove = (settings: Settings) =>
+  Layer.merge(Layer.effect(NodeLeases, makeLeases(settings)), Layer.effect(NodeDatabase, makeDatabase(settings)))

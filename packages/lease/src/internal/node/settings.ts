@@ -1,0 +1,107 @@
+/** Decides where the addresses and the leases of a `LeaseNode` come from, and refuses options that contradict each other. */
+import { OptionSchema, Variables } from "@effect-gossip/core/AddOn"
+import * as Gossip from "@effect-gossip/core/Gossip"
+import { Discovery } from "@effect-gossip/core/membership/Discovery"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import type * as Redacted from "effect/Redacted"
+import * as Schema from "effect/Schema"
+import { SqlClient } from "effect/sql/SqlClient"
+import * as Struct from "effect/Struct"
+import * as Lease from "../../Lease.ts"
+import { LeaseStore } from "../../LeaseStore.ts"
+import * as Database from "./database.ts"
+import { invalid } from "./invalidOption.ts"
+
+/** The node reads the first three options too. */
+const fields = {
+  ...Struct.pick(Gossip.Options.fields, ["cluster", "seeds"]),
+  discovery: Schema.optional(Schema.Literals(["local", "seeds", "sql", "kubernetes", "byo"])),
+  leaseStore: Schema.optional(Schema.Literals(["sql", "kubernetes", "byo"])),
+  leaseDuration: Lease.Options.fields.duration,
+  serviceAccountDirectory: Schema.optional(Schema.NonEmptyString)
+}
+const Given = Schema.Struct(fields)
+type Given = typeof Given.Type
+
+export const ownOptions = ["leaseStore", "leaseDuration", "databaseUrl", "serviceAccountDirectory"]
+
+/** Fails if a layer or another option also chooses the lease store, because `databaseUrl` would then have no effect. */
+const checkDatabaseUrlApplies = Effect.fnUntraced(function*({ discovery, leaseStore }: Given) {
+  const refuse = (conflict: string) =>
+    invalid("databaseUrl", `${conflict}. Remove it, or this option (GOSSIP_DATABASE_URL)`)
+  if (Option.isSome(yield* Effect.serviceOption(LeaseStore))) return yield* refuse(`a layer provides ${LeaseStore.key}`)
+  if (leaseStore !== undefined && leaseStore !== "sql") {
+    return yield* refuse(`the option leaseStore (GOSSIP_LEASE_STORE) is ${leaseStore}`)
+  }
+  if (discovery === "local" || discovery === "kubernetes") {
+    return yield* refuse(`the option discovery (GOSSIP_DISCOVERY) is ${discovery}, which brings its own lease store`)
+  }
+  if (Option.isNone(yield* Effect.serviceOption(SqlClient))) return
+  return yield* invalid(
+    "databaseUrl",
+    "a layer provides a SqlClient. Do not provide it to LeaseNode.layer, or remove this option (GOSSIP_DATABASE_URL). "
+      + "To use that client, set GOSSIP_DISCOVERY=sql, or with seeds GOSSIP_LEASE_STORE=sql"
+  )
+})
+
+const chooseStore = Effect.fnUntraced(function*({ leaseStore }: Given, hasDatabaseUrl: boolean) {
+  if (Option.isSome(yield* Effect.serviceOption(LeaseStore))) {
+    if (leaseStore === undefined || leaseStore === "byo") return "custom" as const
+    return yield* invalid(
+      "leaseStore",
+      `a layer provides ${LeaseStore.key}. Remove it, or this option (GOSSIP_LEASE_STORE)`
+    )
+  }
+  if (leaseStore !== "byo") return leaseStore ?? (hasDatabaseUrl ? "sql" as const : undefined)
+  return yield* invalid(
+    "leaseStore",
+    `byo needs a layer for ${LeaseStore.key}. Give it to LeaseNode.layer with Layer.provide`
+  )
+})
+
+/**
+ * Returns `sql` or `kubernetes` if the nodes find each other through a store. Otherwise `NodeGossip.layer` sets up the
+ * discovery, and the result says only whether that discovery is `local`.
+ */
+const chooseDiscovery = Effect.fnUntraced(function*(given: Given, hasDatabaseUrl: boolean, hasStore: boolean) {
+  const { discovery, seeds } = given
+  const isProvided = Option.isSome(yield* Effect.serviceOption(Discovery))
+  if (discovery === "sql" || discovery === "kubernetes") {
+    if (!isProvided) return discovery
+    return yield* invalid(
+      "discovery",
+      `a layer provides ${Discovery.key}. Remove it, or this option (GOSSIP_DISCOVERY)`
+    )
+  }
+  const isDefault = discovery === undefined && !isProvided && seeds.length === 0
+  if (isDefault && hasDatabaseUrl) return "sql" as const
+  if (!isDefault && discovery !== "local") return undefined
+  if (!hasStore) return "local" as const
+  return yield* invalid(
+    "leaseStore",
+    "local discovery, the default during development, works only with its own lease store. Remove this option " +
+      "(GOSSIP_LEASE_STORE), or set "
+      + "GOSSIP_DISCOVERY to seeds (with GOSSIP_SEEDS), to sql (with GOSSIP_DATABASE_URL or a SqlClient) or to kubernetes"
+  )
+})
+
+/** Returns the settings. The client for `databaseUrl`, if there is one, lives until the scope closes. */
+export const read = Effect.fnUntraced(
+  function*(options: typeof Given.Encoded & { readonly databaseUrl?: Redacted.Redacted<string> | string | undefined }) {
+    const given = yield* OptionSchema.decode(Given, yield* Variables.complete(fields, options))
+    const databaseUrl = options.databaseUrl ?? (yield* Variables.secret("databaseUrl"))
+    if (databaseUrl !== undefined) yield* checkDatabaseUrlApplies(given)
+    const chosen = yield* chooseStore(given, databaseUrl !== undefined)
+    const found = yield* chooseDiscovery(given, databaseUrl !== undefined, chosen !== undefined)
+    const isLocal = found === "local"
+    const discovery = isLocal ? undefined : found
+    if (discovery !== undefined && chosen !== undefined && chosen !== discovery && chosen !== "custom") {
+      return yield* invalid("leaseStore", `got ${chosen}, but the discovery ${discovery} needs its own store`)
+    }
+    const database = databaseUrl === undefined ? undefined : yield* Database.open(databaseUrl)
+    return { ...given, discovery, isLocal, leaseStore: chosen ?? discovery, database }
+  }
+)
+
+export type Settings = Effect.Success<ReturnType<typeof read>>

@@ -1,0 +1,32 @@
+import { Fault, SimulatedStore, Simulation } from "@effect-gossip/testkit"
+import { assert, it } from "@effect/vitest"
+import { Context, Effect, Layer } from "effect"
+
+class Orders extends Context.Service<Orders, { readonly add: Effect.Effect<number, string> }>()("Orders") {}
+
+const FakeOrders = Layer.sync(Orders, () => {
+  let count = 0
+  return { add: Effect.sync(() => ++count) }
+})
+
+const SimulatedOrders = Layer.effect(
+  Orders,
+  Effect.gen(function*() {
+    const orders = yield* Orders
+    const link = yield* SimulatedStore.link("orders")
+    return { add: link(orders.add, (problem) => problem) }
+  })
+).pipe(Layer.provide(Simulation.shared(FakeOrders)))
+
+it("a user's own store loses an answer, so that a retry adds the order twice", () =>
+  Simulation.runUnsafe({
+    nodes: 2,
+    layer: SimulatedOrders,
+    faults: [Fault.storeOutage({ store: "orders", group: ["n0"], mode: "mute", at: 0, for: "1 second" })]
+  }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.advance(10)
+      const add = Orders.use((orders) => Effect.retry(Effect.timeout(orders.add, "2 seconds"), { times: 1 }))
+      assert.strictEqual(yield* sim.on("n0", add), 2)
+      assert.strictEqual(yield* sim.on("n1", add), 3)
+    })))
