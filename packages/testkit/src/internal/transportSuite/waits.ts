@@ -1,4 +1,4 @@
-/** The time limits of `TransportSuite`. A test that times out says what it waited for, and what the transport must do. */
+/** The time limits of `TransportSuite`. A test that times out names the missing event, and the rule for the transport. */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
