@@ -89,27 +89,15 @@ importers:
       '@effect-gossip/cli':
         specifier: workspace:*
         version: link:packages/cli
-      '@effect-gossip/cluster':
-        specifier: workspace:*
-        version: link:packages/cluster
       '@effect-gossip/core':
         specifier: workspace:*
         version: link:packages/core
       '@effect-gossip/dashboard':
         specifier: workspace:*
         version: link:packages/dashboard
-      '@effect-gossip/lease':
-        specifier: workspace:*
-        version: link:packages/lease
       '@effect-gossip/node':
         specifier: workspace:*
         version: link:packages/node
-      '@effect-gossip/promises':
-        specifier: workspace:*
-        version: link:packages/promises
-      '@effect-gossip/services':
-        specifier: workspace:*
-        version: link:packages/services
       '@effect-gossip/testkit':
         specifier: workspace:*
         version: link:packages/testkit
@@ -119,18 +107,9 @@ importers:
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/sql-pg':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@effect/sql-sqlite-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
-      '@fastify/rate-limit':
-        specifier: 'catalog:'
-        version: 11.3.0
       '@types/node':
         specifier: 24.19.5
         version: 24.19.5
@@ -143,72 +122,169 @@ importers:
       effect:
         specifier: 'catalog:'
         version: 4.2.2
-      fastify:
-        specifier: 'catalog:'
-        version: 5.12.10
-      hono:
-        specifier: 5.0.3
-        version: 5.0.3
       node:
         specifier: 24.21.0
         version: 24.21.0
       oxlint:
         specifier: 1.98.0
         version: 1.98.0
-      pino:
-        specifier: 'catalog:'
-        version: 10.4.0
+      playwright-core:
+        specifier: 1.64.1
+        version: 1.64.1
       redis:
         specifier: ^6.3.1
         version: 6.3.1
       rolldown:
         specifier: 1.5.0
         version: 1.5.0
-      socket.io:
-        specifier: 'catalog:'
-        version: 4.8.4
-      socket.io-client:
-        specifier: 'catalog:'
-        version: 4.8.4
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  add-ons:
+    devDependencies:
+      '@effect-gossip/cluster':
+        specifier: workspace:^
+        version: link:cluster
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:lease
+      '@effect-gossip/promises':
+        specifier: workspace:^
+        version: link:promises
+      '@effect-gossip/services':
+        specifier: workspace:^
+        version: link:services
+      '@effect/sql-pg':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)
+      '@fastify/rate-limit':
+        specifier: 'catalog:'
+        version: 11.3.0
+      '@socket.io/redis-adapter':
+        specifier: 'catalog:'
+        version: 8.3.0(socket.io-adapter@2.5.9)
+      fastify:
+        specifier: 'catalog:'
+        version: 5.12.10
+      hono:
+        specifier: 5.0.3
+        version: 5.0.3
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
+      socket.io:
+        specifier: 'catalog:'
+        version: 4.8.4
+      socket.io-client:
+        specifier: 'catalog:'
+        version: 4.8.4
       zod:
         specifier: 'catalog:'
         version: 4.6.7
 
-  examples:
-    dependencies:
-      '@effect-gossip/cluster':
-        specifier: workspace:^
-        version: link:../packages/cluster
+  add-ons/cluster:
+    devDependencies:
       '@effect-gossip/core':
         specifier: workspace:^
-        version: link:../packages/core
+        version: link:../../packages/core
       '@effect-gossip/dashboard':
         specifier: workspace:^
-        version: link:../packages/dashboard
+        version: link:../../packages/dashboard
       '@effect-gossip/lease':
         specifier: workspace:^
-        version: link:../packages/lease
-      '@effect-gossip/node':
-        specifier: workspace:^
-        version: link:../packages/node
-      '@effect-gossip/promises':
-        specifier: workspace:^
-        version: link:../packages/promises
-      '@effect-gossip/services':
-        specifier: workspace:^
-        version: link:../packages/services
+        version: link:../lease
       '@effect-gossip/testkit':
         specifier: workspace:^
-        version: link:../packages/testkit
+        version: link:../../packages/testkit
       '@effect-gossip/transport-udp':
         specifier: workspace:^
-        version: link:../packages/transport-udp
+        version: link:../../packages/transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
+      '@effect/sql-pg':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  add-ons/lease:
+    devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../../packages/node
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../../packages/testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../../packages/transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
+      '@effect/sql-pg':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  add-ons/promises:
+    dependencies:
+      '@standard-schema/spec':
+        specifier: ^1.1.0
+        version: 1.1.0
+      socket.io-adapter:
+        specifier: ~2.5.5
+        version: 2.5.9
+    devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@effect-gossip/lease':
+        specifier: workspace:^
+        version: link:../lease
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../../packages/node
+      '@effect-gossip/services':
+        specifier: workspace:^
+        version: link:../services
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../../packages/testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../../packages/transport-udp
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)
@@ -221,6 +297,12 @@ importers:
       '@fastify/rate-limit':
         specifier: 'catalog:'
         version: 11.3.0
+      '@msgpack/msgpack':
+        specifier: ^3.1.3
+        version: 3.1.3
+      '@socket.io/redis-adapter':
+        specifier: 'catalog:'
+        version: 8.3.0(socket.io-adapter@2.5.9)
       effect:
         specifier: 'catalog:'
         version: 4.2.2
@@ -236,46 +318,42 @@ importers:
       socket.io-client:
         specifier: 'catalog:'
         version: 4.8.4
-      ws:
-        specifier: 8.23.3
-        version: 8.23.3
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+      winston:
+        specifier: 'catalog:'
+        version: 3.19.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  add-ons/services:
     devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../../packages/testkit
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
-      '@types/ws':
-        specifier: 8.18.2
-        version: 8.18.2
-      playwright-core:
-        specifier: 1.64.1
-        version: 1.64.1
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
 
-  lab:
+  examples:
     dependencies:
-      '@effect-gossip/cluster':
-        specifier: workspace:^
-        version: link:../packages/cluster
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../packages/core
-      '@effect-gossip/lease':
-        specifier: workspace:^
-        version: link:../packages/lease
       '@effect-gossip/node':
         specifier: workspace:^
         version: link:../packages/node
-      '@effect-gossip/promises':
-        specifier: workspace:^
-        version: link:../packages/promises
-      '@effect-gossip/services':
-        specifier: workspace:^
-        version: link:../packages/services
       '@effect-gossip/testkit':
         specifier: workspace:^
         version: link:../packages/testkit
@@ -285,24 +363,46 @@ importers:
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/sql-pg':
+      effect:
         specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@effect/sql-sqlite-node':
+        version: 4.2.2
+      ws:
+        specifier: 8.23.3
+        version: 8.23.3
+    devDependencies:
+      '@effect/vitest':
         specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@socket.io/redis-adapter':
+        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
+      vitest:
         specifier: 'catalog:'
-        version: 8.3.0(socket.io-adapter@2.5.9)
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  lab:
+    dependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../packages/core
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../packages/node
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../packages/testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../packages/transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
       effect:
         specifier: 'catalog:'
         version: 4.2.2
       rolldown:
         specifier: 1.5.0
         version: 1.5.0
-      socket.io:
-        specifier: 'catalog:'
-        version: 4.8.4
     devDependencies:
       '@effect/vitest':
         specifier: 'catalog:'
@@ -313,9 +413,6 @@ importers:
 
   packages/cli:
     devDependencies:
-      '@effect-gossip/cluster':
-        specifier: workspace:^
-        version: link:../cluster
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
@@ -328,42 +425,6 @@ importers:
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/vitest':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-
-  packages/cluster:
-    devDependencies:
-      '@effect-gossip/core':
-        specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/dashboard':
-        specifier: workspace:^
-        version: link:../dashboard
-      '@effect-gossip/lease':
-        specifier: workspace:^
-        version: link:../lease
-      '@effect-gossip/testkit':
-        specifier: workspace:^
-        version: link:../testkit
-      '@effect-gossip/transport-udp':
-        specifier: workspace:^
-        version: link:../transport-udp
-      '@effect/platform-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/sql-pg':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@effect/sql-sqlite-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
@@ -447,39 +508,6 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
 
-  packages/lease:
-    devDependencies:
-      '@effect-gossip/core':
-        specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/node':
-        specifier: workspace:^
-        version: link:../node
-      '@effect-gossip/testkit':
-        specifier: workspace:^
-        version: link:../testkit
-      '@effect-gossip/transport-udp':
-        specifier: workspace:^
-        version: link:../transport-udp
-      '@effect/platform-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/sql-pg':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@effect/sql-sqlite-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@effect/vitest':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-
   packages/node:
     devDependencies:
       '@effect-gossip/core':
@@ -494,94 +522,6 @@ importers:
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/vitest':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-
-  packages/promises:
-    dependencies:
-      '@standard-schema/spec':
-        specifier: ^1.1.0
-        version: 1.1.0
-      socket.io-adapter:
-        specifier: ~2.5.5
-        version: 2.5.9
-    devDependencies:
-      '@effect-gossip/core':
-        specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/lease':
-        specifier: workspace:^
-        version: link:../lease
-      '@effect-gossip/node':
-        specifier: workspace:^
-        version: link:../node
-      '@effect-gossip/services':
-        specifier: workspace:^
-        version: link:../services
-      '@effect-gossip/testkit':
-        specifier: workspace:^
-        version: link:../testkit
-      '@effect-gossip/transport-udp':
-        specifier: workspace:^
-        version: link:../transport-udp
-      '@effect/platform-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)(redis@6.3.1)
-      '@effect/sql-pg':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@effect/sql-sqlite-node':
-        specifier: 'catalog:'
-        version: 4.2.2(effect@4.2.2)
-      '@fastify/rate-limit':
-        specifier: 'catalog:'
-        version: 11.3.0
-      '@msgpack/msgpack':
-        specifier: ^3.1.3
-        version: 3.1.3
-      '@socket.io/redis-adapter':
-        specifier: 'catalog:'
-        version: 8.3.0(socket.io-adapter@2.5.9)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.2
-      fastify:
-        specifier: 'catalog:'
-        version: 5.12.10
-      pino:
-        specifier: 'catalog:'
-        version: 10.4.0
-      socket.io:
-        specifier: 'catalog:'
-        version: 4.8.4
-      socket.io-client:
-        specifier: 'catalog:'
-        version: 4.8.4
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-      winston:
-        specifier: 'catalog:'
-        version: 3.19.0
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
-
-  packages/services:
-    devDependencies:
-      '@effect-gossip/core':
-        specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/testkit':
-        specifier: workspace:^
-        version: link:../testkit
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(vitest@5.1.2)
@@ -631,14 +571,14 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
 
-  playground:
+  site/playground:
     dependencies:
       '@effect-gossip/core':
         specifier: workspace:^
-        version: link:../packages/core
+        version: link:../../packages/core
       '@effect-gossip/testkit':
         specifier: workspace:^
-        version: link:../packages/testkit
+        version: link:../../packages/testkit
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.2(effect@4.2.2)(redis@6.3.1)

@@ -1,8 +1,10 @@
 packages:
   - packages/*
+  - add-ons
+  - add-ons/*
   - examples
   - lab
-  - playground
+  - site/playground
 
 catalog:
   "@effect/atom-react": 4.2.2

@@ -9,8 +9,8 @@ import { NodeRuntime, NodeServices } from "@effect/platform-node"
 import { Effect, FileSystem } from "effect"
 import { ChildProcess } from "effect/process"
 import * as Path from "node:path"
-import { root, run } from "./processes.ts"
-import { fromTool } from "./tools.ts"
+import { root, run } from "../tests/support/processes.ts"
+import { fromTool } from "./tools/fromTool.ts"
 
 const report = "build/mutation"
 

@@ -5,7 +5,7 @@
  * selects the diagnostics. On a platform without such a build, this script fails. `pnpm tsc -b` checks only the types.
  */
 import { execFileSync, spawnSync } from "node:child_process"
-import { fromTool } from "./tools.ts"
+import { fromTool } from "./tools/fromTool.ts"
 
 const compiler = execFileSync(fromTool("check", ".bin/effect-tsgo"), ["get-exe-path"], { encoding: "utf8" }).trim()
 

@@ -25,7 +25,7 @@ if (!values["keep-reference"] || !fs.existsSync(referenceFolder)) {
   run("site/reference/main.ts")
 }
 collectPages()
-run("playground/scripts/main.ts", "--no-open", "--out", path.join(sourceFolder, "public/play/index.html"))
+run("site/playground/scripts/main.ts", "--no-open", "--out", path.join(sourceFolder, "public/play/index.html"))
 
 if (command === "build") {
   await build(import.meta.dirname)

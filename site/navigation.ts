@@ -19,8 +19,8 @@ export const sections: ReadonlyArray<Section> = [
     pages: {
       "README.md": "Introduction",
       "docs/tutorial.md": "Tutorial",
-      "docs/existing-applications.md": "Use it without Effect",
-      "docs/coming-from-redis.md": "Coming from Redis",
+      "add-ons/promises/docs/existing-applications.md": "Use it without Effect",
+      "add-ons/services/docs/coming-from-redis.md": "Coming from Redis",
       "docs/how-it-works.md": "How it works",
       "examples/README.md": "Examples",
       "docs/README.md": "All guides"
@@ -33,17 +33,17 @@ export const sections: ReadonlyArray<Section> = [
       "docs/topics.md": "Send a message to all",
       "docs/replication.md": "Share flags and counters",
       "docs/presence.md": "Show who is online",
-      "docs/rate-limits.md": "Limit requests",
-      "docs/caches.md": "Keep caches fresh",
-      "docs/leases.md": "Run a job once",
+      "add-ons/services/docs/rate-limits.md": "Limit requests",
+      "add-ons/services/docs/caches.md": "Keep caches fresh",
+      "add-ons/lease/docs/leases.md": "Run a job once",
       "docs/rpc.md": "Call another process"
     }
   },
   {
     title: "Actors",
     pages: {
-      "docs/actors.md": "Build durable actors",
-      "docs/cluster.md": "Run Effect Cluster"
+      "add-ons/cluster/docs/actors.md": "Build durable actors",
+      "add-ons/cluster/docs/cluster.md": "Run Effect Cluster"
     }
   },
   {
@@ -74,13 +74,13 @@ export const sections: ReadonlyArray<Section> = [
       "docs/reference/topics.md": "Topics",
       "docs/reference/replication.md": "Maps and CRDTs",
       "docs/reference/presence.md": "Presence",
-      "docs/reference/services.md": "Rate limits, caches and live queries",
-      "docs/reference/leases.md": "Leases",
+      "add-ons/services/docs/reference/services.md": "Rate limits, caches and live queries",
+      "add-ons/lease/docs/reference/leases.md": "Leases",
       "docs/reference/rpc.md": "Calls",
-      "docs/reference/actors.md": "Durable actors",
-      "docs/reference/cluster.md": "Effect Cluster",
+      "add-ons/cluster/docs/reference/actors.md": "Durable actors",
+      "add-ons/cluster/docs/reference/cluster.md": "Effect Cluster",
       "docs/reference/testing.md": "The simulator",
-      "docs/reference/promises.md": "The package with promises",
+      "add-ons/promises/docs/reference/promises.md": "The package with promises",
       "docs/reference/security.md": "Security",
       "docs/reference/problems.md": "Problems",
       "docs/reference/metrics.md": "Metrics"

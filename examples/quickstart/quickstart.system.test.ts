@@ -3,7 +3,7 @@ import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as Path from "node:path"
-import { start } from "../../scripts/processes.ts"
+import { start } from "../../tests/support/processes.ts"
 
 const main = Path.join(import.meta.dirname, "main.ts")
 

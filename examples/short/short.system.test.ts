@@ -2,7 +2,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Path from "node:path"
-import { start } from "../../scripts/processes.ts"
+import { start } from "../../tests/support/processes.ts"
 
 /** Runs an example to its end, and returns the paragraphs of its output. */
 const run = Effect.fnUntraced(function*(name: string) {

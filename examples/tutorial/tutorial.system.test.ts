@@ -7,7 +7,7 @@ import * as NodeFS from "node:fs"
 import * as Path from "node:path"
 import { format } from "node:util"
 import { onTestFinished, vi } from "vitest"
-import { start } from "../../scripts/processes.ts"
+import { start } from "../../tests/support/processes.ts"
 
 const pathOf = (file: string) => Path.join(import.meta.dirname, file)
 const tutorial = NodeFS.readFileSync(pathOf("../../docs/tutorial.md"), "utf8")

@@ -3,7 +3,7 @@ import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { type ClientOptions, WebSocket } from "ws"
-import { startUnresponsive } from "../../scripts/servers/unresponsive.ts"
+import { startUnresponsive } from "../../tests/support/servers/unresponsive.ts"
 import * as WebSocketTransport from "./WebSocketTransport.ts"
 
 const host = "127.0.0.1"

@@ -2,8 +2,8 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as Path from "node:path"
-import { start } from "../../scripts/processes.ts"
-import { freePort } from "../../scripts/servers/freePort.ts"
+import { start } from "../../tests/support/processes.ts"
+import { freePort } from "../../tests/support/servers/freePort.ts"
 
 const main = Path.join(import.meta.dirname, "main.ts")
 

@@ -22,6 +22,7 @@ const resolve = (file: string, specifier: string): string =>
 
 const core = ["effect", "@effect-gossip/core"]
 const withLease = [...core, "@effect-gossip/lease"]
+const forTests = ["@noble", "@effect-gossip/testkit", "@effect/vitest", "vitest"]
 
 /** The packages that each file of `@effect-gossip/promises` may import. */
 const promises = [
@@ -39,7 +40,7 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
   [/^packages\/testkit\/src\/Vitest\.ts/, [...core, "@effect/vitest", "vitest", "@effect/platform-node"]],
   [/^packages\/testkit\/src\/(internal\/)?\w+Suite\b/, [...core, "@effect/vitest"]],
   [/^packages\/node\/src\//, [...core, "@effect-gossip/transport-udp", "@effect/platform-node", "node"]],
-  [/^packages\/lease\/src\/(LeaseNode\.ts|internal\/node\/)/, [
+  [/^add-ons\/lease\/src\/(LeaseNode\.ts|internal\/node\/)/, [
     ...core,
     "@effect-gossip/node",
     "@effect/platform-node",
@@ -47,16 +48,16 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
     "@effect/sql-sqlite-node",
     "node"
   ]],
-  [/^packages\/lease\/src\/LeaseTest\.ts/, [...core, "@effect-gossip/testkit"]],
-  [/^packages\/lease\/src\/(LeaseStoreSuite\.ts|internal\/suite\/)/, [
+  [/^add-ons\/lease\/src\/LeaseTest\.ts/, [...core, "@effect-gossip/testkit"]],
+  [/^add-ons\/lease\/src\/(LeaseStoreSuite\.ts|internal\/suite\/)/, [
     ...core,
     "@effect-gossip/testkit",
     "@effect/vitest"
   ]],
-  [/^packages\/(lease|services|testkit)\/src\//, core],
-  [/^packages\/promises\/src\/socket\.io\.ts/, [...promises, "socket.io", "socket.io-adapter"]],
-  [/^packages\/promises\/src\/testing\.ts/, [...promises, "@effect-gossip/testkit"]],
-  [/^packages\/promises\/src\//, promises],
+  [/^(add-ons\/(lease|services)|packages\/testkit)\/src\//, core],
+  [/^add-ons\/promises\/src\/socket\.io\.ts/, [...promises, "socket.io", "socket.io-adapter"]],
+  [/^add-ons\/promises\/src\/testing\.ts/, [...promises, "@effect-gossip/testkit"]],
+  [/^add-ons\/promises\/src\//, promises],
   [/^packages\/cli\/src\//, [
     ...core,
     "@effect-gossip/dashboard",
@@ -67,21 +68,27 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
   [/^packages\/transport-udp\/src\//, [...core, "@effect/platform-node", "node"]],
   // only a clone runs the bundler: see `packages/dashboard/src/internal/page.ts`
   [/^packages\/dashboard\/src\//, [...core, "rolldown", "node:crypto", "node:fs", "node:url"]],
-  [/^packages\/cluster\/src\//, [...withLease, "@effect-gossip/testkit"]],
+  [/^add-ons\/cluster\/src\//, [...withLease, "@effect-gossip/testkit"]],
   // these tests run on every platform of core
-  [
-    /^packages\/(core|lease|testkit)\/test\/(?!leaseNode\/|.*(\.system\.test\.ts|fixtures\/))/,
-    [...withLease, "@noble", "@effect-gossip/testkit", "@effect/vitest", "vitest"]
-  ]
+  [/^packages\/(core|testkit)\/test\/(?!.*(\.system\.test\.ts|fixtures\/))/, [...core, ...forTests]],
+  [/^add-ons\/lease\/test\/(?!leaseNode\/|.*(\.system\.test\.ts|fixtures\/))/, [...withLease, ...forTests]]
 ]
 
 /** The add-ons use only what an outsider could use. They may import each other's private entries. */
-const addOnSources = /^packages\/(cluster|lease|promises|services)\/src\//
+const addOnSources = /^add-ons\/[^/]+\/src\//
 const privateEntriesOfLibrary = /^@effect-gossip\/(?!cluster|lease|promises|services)[^/]+\/internal\b/
+
+const isAddOn = (file: string, specifier: string): boolean =>
+  specifier.startsWith(".")
+    ? resolve(file, specifier).startsWith("add-ons/")
+    : /^@effect-gossip\/(cluster|lease|promises|services)\b/.test(specifier)
 
 const packagesOf = (file: string) => dependencies.find(([files]) => files.test(file))?.[1]
 
 const checkPackages = (file: string, specifier: string): string | undefined => {
+  if (!file.startsWith("add-ons/") && isAddOn(file, specifier)) {
+    return `"${specifier}" belongs to an add-on, and the library must work without it. Move this code into add-ons/`
+  }
   const packages = packagesOf(file)
   if (packages === undefined) return undefined
   const isSource = file.includes("/src/")
@@ -139,7 +146,7 @@ const folderOf = (file: string): string => /^(?!internal\/)[^/]+\//.exec(file.sl
 
 const isPublic = (file: string): boolean => /^([a-z]+\/)?[A-Z]\w*\.ts$/.test(file.slice(source.length))
 
-const clusterSource = "packages/cluster/src/"
+const clusterSource = "add-ons/cluster/src/"
 
 /**
  * The parts of the package `cluster`, from the top to the bottom. A folder includes its subfolders, except that

@@ -9,7 +9,7 @@
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { build } from "rolldown"
-import { root } from "../processes.ts"
+import { root } from "../../tests/support/processes.ts"
 import { pureDeclarations } from "./pureDeclarations.ts"
 
 const publicModule = /^(?!internal\/)([a-z]+\/)?[A-Z]\w*\.ts$/

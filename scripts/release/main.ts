@@ -4,7 +4,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, FileSystem, Option } from "effect"
 import { Command, Flag } from "effect/cli"
 import * as Path from "node:path"
-import { root } from "../processes.ts"
+import { root } from "../../tests/support/processes.ts"
 import { build, checkTag, release } from "./packages.ts"
 import * as Registry from "./registry.ts"
 

@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { root } from "../processes.ts"
+import { root } from "../../tests/support/processes.ts"
 import { checkTag, findPackages, linkTo, toPublished, toPublishedReadme } from "./packages.ts"
 
 const packages = await findPackages.pipe(Effect.provide(NodeServices.layer), Effect.runPromise)

@@ -2,8 +2,8 @@
 import { Effect, FileSystem, Schema } from "effect"
 import { hash } from "node:crypto"
 import * as Path from "node:path"
-import { root, run } from "../processes.ts"
-import { fromTool } from "../tools.ts"
+import { root, run } from "../../tests/support/processes.ts"
+import { fromTool } from "../tools/fromTool.ts"
 
 /** The fields of a `package.json` that a release reads or changes. */
 interface Manifest {

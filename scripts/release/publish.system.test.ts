@@ -2,7 +2,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, FileSystem } from "effect"
 import * as Path from "node:path"
-import { run } from "../processes.ts"
+import { run } from "../../tests/support/processes.ts"
 import type { Tarball } from "./packages.ts"
 import * as Registry from "./registry.ts"
 

@@ -1,8 +1,8 @@
 /** A package registry on this machine, to install packages before they are published. */
 import { Effect, FileSystem } from "effect"
-import { run, startCommand } from "../processes.ts"
-import { freePort } from "../servers/freePort.ts"
-import { fromTool } from "../tools.ts"
+import { run, startCommand } from "../../tests/support/processes.ts"
+import { freePort } from "../../tests/support/servers/freePort.ts"
+import { fromTool } from "../tools/fromTool.ts"
 import { type Tarball, writeList } from "./packages.ts"
 
 const scope = "@effect-gossip"

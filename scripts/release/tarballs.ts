@@ -6,7 +6,7 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, FileSystem } from "effect"
 import * as Path from "node:path"
-import { root } from "../processes.ts"
+import { root } from "../../tests/support/processes.ts"
 import { build, packPackages, withRanges } from "./packages.ts"
 
 /** Quotes an argument for the shell if it contains special characters. */

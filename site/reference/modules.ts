@@ -45,7 +45,7 @@ const promises: ReadonlyArray<PublicModule> = [
 ].map(({ file, imported, name, subpath }) => ({
   name,
   packageName: "@effect-gossip/promises",
-  file: `packages/promises/src/${file}.ts`,
+  file: `add-ons/promises/src/${file}.ts`,
   statement: `import ${imported} from "@effect-gossip/promises${subpath}"`
 }))
 

@@ -4,7 +4,7 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { assert, describe, it } from "vitest"
-import { root, runSync } from "../../scripts/processes.ts"
+import { root, runSync } from "../support/processes.ts"
 
 const check = (packageName: string, code: string): string => {
   const directory = path.join(root, "build/check", packageName)
@@ -15,7 +15,7 @@ const check = (packageName: string, code: string): string => {
     path.join(directory, "tsconfig.json"),
     JSON.stringify({
       extends: `../../../packages/${packageName}/tsconfig.src.json`,
-      include: [".", "../../../types/web.d.ts"],
+      include: [".", "../../../packages/core/web.d.ts"],
       references: [],
       compilerOptions: { rootDir: ".", outDir: "out", tsBuildInfoFile: "out/tsbuildinfo" }
     })

@@ -2,8 +2,8 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { assert, describe, it } from "vitest"
-import { extract, toModule } from "../../scripts/doctest.ts"
-import { root, runSync } from "../../scripts/processes.ts"
+import { extract, toModule } from "../support/doctest.ts"
+import { root, runSync } from "../support/processes.ts"
 
 const output = path.join(root, "build/doctest")
 
@@ -43,7 +43,7 @@ for (const file of files) {
   for (const example of examples) {
     const module = path.join(output, `${file.replaceAll(/[/.]/g, "_")}_${example.line}.ts`)
     try {
-      fs.writeFileSync(module, toModule(example.code, "../../scripts/doctestAssert.ts"))
+      fs.writeFileSync(module, toModule(example.code, "../support/doctestAssert.ts"))
     } catch (error) {
       tests.push(() => it(example.name, () => Promise.reject(error)))
       continue

@@ -1,7 +1,7 @@
 import * as Option from "effect/Option"
 import { assert, describe, expect, it } from "vitest"
-import { extract, toModule } from "../../scripts/doctest.ts"
-import { assertEqual } from "../../scripts/doctestAssert.ts"
+import { extract, toModule } from "../support/doctest.ts"
+import { assertEqual } from "../support/doctestAssert.ts"
 
 const fence = "```"
 

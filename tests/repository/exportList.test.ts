@@ -9,7 +9,7 @@ import * as fs from "node:fs"
 import * as path from "node:path"
 import { type ESTree, parseSync } from "rolldown/utils"
 import { assert, expect, it } from "vitest"
-import { root } from "../../scripts/processes.ts"
+import { root } from "../support/processes.ts"
 
 const read = (file: string) => fs.readFileSync(path.join(root, file), "utf8")
 

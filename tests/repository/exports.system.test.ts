@@ -6,7 +6,7 @@ import * as fs from "node:fs"
 import * as path from "node:path"
 import { pathToFileURL } from "node:url"
 import { assert, describe, it } from "vitest"
-import { root, runSync } from "../../scripts/processes.ts"
+import { root, runSync } from "../support/processes.ts"
 
 interface Manifest {
   readonly name: string

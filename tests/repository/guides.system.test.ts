@@ -16,8 +16,8 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, FileSystem } from "effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { extract } from "../../scripts/doctest.ts"
-import { root, startCommand } from "../../scripts/processes.ts"
+import { extract } from "../support/doctest.ts"
+import { root, startCommand } from "../support/processes.ts"
 
 const output = path.join(root, "build/guides")
 const command = path.join(root, "packages/cli/src/internal/main.ts")

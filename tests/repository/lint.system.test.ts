@@ -6,7 +6,7 @@ import * as fs from "node:fs"
 import * as os from "node:os"
 import * as path from "node:path"
 import { assert, describe, it } from "vitest"
-import { root, runSync } from "../../scripts/processes.ts"
+import { root, runSync } from "../support/processes.ts"
 
 const globals = [
   ...["Date", "performance", "setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval"],
@@ -32,7 +32,7 @@ const deterministic = [
   "packages/core/src/Gossip.ts",
   "packages/core/src/membership/internal/probing.ts",
   "packages/core/test/Gossip.test.ts",
-  "packages/lease/src/Lease.ts",
+  "add-ons/lease/src/Lease.ts",
   "packages/testkit/src/VirtualTime.ts",
   "packages/testkit/test/VirtualTime.test.ts"
 ]
@@ -175,18 +175,18 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...imports("packages/testkit/src/VirtualTime.ts", "./Vitest.ts", "./TransportSuite.ts", "../test/x.ts"),
   // the packages form no cycle
   ...imports("packages/core/src/Gossip.ts", "@effect-gossip/lease"),
-  ...imports("packages/lease/src/Lease.ts", "@effect-gossip/testkit", "../../core/src/node/directory.ts"),
+  ...imports("add-ons/lease/src/Lease.ts", "@effect-gossip/testkit", "../../core/src/node/directory.ts"),
   ...imports("packages/node/src/NodeGossip.ts", "@effect-gossip/lease"),
   ...imports("packages/testkit/src/Simulation.ts", "@effect-gossip/lease"),
-  ...imports("packages/lease/src/index.ts", "./LeaseNode.ts", "./LeaseTest.ts"),
+  ...imports("add-ons/lease/src/index.ts", "./LeaseNode.ts", "./LeaseTest.ts"),
   // an add-on uses no private file of the library
   ...imports(
-    "packages/cluster/src/ClusterTest.ts",
+    "add-ons/cluster/src/ClusterTest.ts",
     "@effect-gossip/core/internal",
     "@effect-gossip/core/internal/testing"
   ),
-  ...imports("packages/services/src/X.ts", "@effect-gossip/cluster", "node:fs"),
-  ...imports("packages/promises/src/Join.ts", "socket.io-adapter", "./socket.io.ts", "./testing.ts"),
+  ...imports("add-ons/services/src/X.ts", "@effect-gossip/cluster", "node:fs"),
+  ...imports("add-ons/promises/src/Join.ts", "socket.io-adapter", "./socket.io.ts", "./testing.ts"),
 
   // a folder imports its own files, the root, and the files that are directly in the folders of its row
   ...folders.flatMap((folder) => {
@@ -215,10 +215,10 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...["Gossip", "allMessages"].flatMap((from) => between(undefined, from, "topic/B", "node/internal/b")),
 
   // the folders of cluster import only downwards
-  ...mayImport("packages/cluster/src/internal/shards/leases/a.ts", "../b.ts", "../../messages/b.ts", "../../b.ts"),
+  ...mayImport("add-ons/cluster/src/internal/shards/leases/a.ts", "../b.ts", "../../messages/b.ts", "../../b.ts"),
   ...forbidden(
     "imports(folders)",
-    ["packages/cluster/src/internal/shards/a.ts"],
+    ["add-ons/cluster/src/internal/shards/a.ts"],
     ["../runner/b.ts", "../durable/timers/b.ts", "../../ClusterStatus.ts", "../unknown/b.ts"].map(typeImport)
   ),
 
@@ -312,13 +312,13 @@ const fixtures: ReadonlyArray<Fixture> = [
     "@effect-gossip/testkit",
     "effect/testing"
   ),
-  ...mayImport("packages/promises/src/socket.io.ts", "socket.io-adapter"),
-  ...mayImport("packages/promises/src/testing.ts", "@effect-gossip/testkit/Simulation"),
+  ...mayImport("add-ons/promises/src/socket.io.ts", "socket.io-adapter"),
+  ...mayImport("add-ons/promises/src/testing.ts", "@effect-gossip/testkit/Simulation"),
   ...mayImport("packages/testkit/src/VirtualTime.ts", "@effect-gossip/core/transport/Transport", "effect/Scheduler"),
   ...mayImport("packages/testkit/src/TransportSuite.ts", "@effect/vitest", "@effect-gossip/core/transport/Transport"),
   ...mayImport("packages/transport-udp/src/Udp.ts", "node:dgram", "@effect/platform-node/NodeDatagramSocket"),
-  ...mayImport("examples/cluster/main.ts", "node:child_process", "effect", "@effect-gossip/core"),
-  { file: "examples/cluster/main.ts", code: "console.log(Date.now(), Math.random(), process.pid)", rule: undefined },
+  ...mayImport("examples/demo/main.ts", "node:child_process", "effect", "@effect-gossip/core"),
+  { file: "examples/demo/main.ts", code: "console.log(Date.now(), Math.random(), process.pid)", rule: undefined },
   { file: "packages/transport-udp/src/Udp.ts", code: "export const x$ = Buffer.alloc(1)", rule: undefined },
   { file: "packages/core/src/Gossip.ts", code: "export const x$ = Math.floor(1)", rule: undefined },
   {

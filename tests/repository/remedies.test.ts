@@ -10,7 +10,7 @@ import { Effect, Layer, Schema, SchemaAST } from "effect"
 import { ShardingConfig } from "effect/cluster"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { ownOptions as leaseOptions } from "../../packages/lease/src/internal/node/settings.ts"
+import { ownOptions as leaseOptions } from "../../add-ons/lease/src/internal/node/settings.ts"
 import { allFields, knownVariables as nodeVariables } from "../../packages/node/src/internal/settings.ts"
 
 const knownVariables = [...nodeVariables, ...leaseOptions.map((option) => Variables.nameOf(option))]
@@ -106,7 +106,7 @@ describe("remedies", () => {
   })
 
   it("the alerts name only what a user can reach", () => {
-    const remedies = matches(read("deploy/alerts.yaml"), /remedy: ([^]*?)(?:\n\n|$)/g)
+    const remedies = matches(read("docs/alerts.yaml"), /remedy: ([^]*?)(?:\n\n|$)/g)
     assert.isNotEmpty(remedies)
     assert.deepStrictEqual(remedies.flatMap(unreachableIn), [])
   })

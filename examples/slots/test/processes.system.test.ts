@@ -9,7 +9,7 @@ import * as Schedule from "effect/Schedule"
 import * as Net from "node:net"
 import { text } from "node:stream/consumers"
 import { createCluster } from "redis"
-import { canFindProcesses, isInstalled, run, start } from "../../../scripts/processes.ts"
+import { canFindProcesses, isInstalled, run, start } from "../../../tests/support/processes.ts"
 
 const isSkipped = !isInstalled("redis-cli") && process.env["CI"] === undefined
 

@@ -13,9 +13,9 @@ import { createHash } from "node:crypto"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { build as bundle } from "rolldown"
-import { root, run } from "../../../scripts/processes.ts"
+import { bundleLibrary } from "../../../add-ons/promises/scripts/bundle.ts"
 import { bundlePackage } from "../../../scripts/release/bundle.ts"
-import { bundleLibrary } from "../../../scripts/release/standalone.ts"
+import { root, run } from "../../../tests/support/processes.ts"
 
 /** The commit that benchmarks call "before". Its topics have no order, and wait for a timer. */
 export const before = "fb4717dd"
@@ -27,7 +27,11 @@ const cache = Path.join(root, "build/bench")
 
 export type Build = Effect.Success<ReturnType<typeof install>>
 
-const bundler = ["scripts/release/bundle.ts", "scripts/release/pureDeclarations.ts", "scripts/release/standalone.ts"]
+const bundler = [
+  "scripts/release/bundle.ts",
+  "scripts/release/pureDeclarations.ts",
+  "add-ons/promises/scripts/bundle.ts"
+]
 
 /** Writes one file for each module, as the commits without the bundler have published them. */
 const transpile = (folder: string, to: string) =>
@@ -77,7 +81,7 @@ const install = Effect.fnUntraced(function*(compiled: string) {
   const folder = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-bench-" })
   const modules = Path.join(folder, "node_modules")
   yield* fs.copy(compiled, Path.join(modules, "@effect-gossip"))
-  for (const owner of ["lab", "packages/core", "packages/promises", "."]) {
+  for (const owner of ["lab", "packages/core", "add-ons/promises", "."]) {
     const cwd = Path.join(root, owner, "node_modules")
     for (const name of Fs.globSync(["[a-z]*", "@*/*"], { cwd })) {
       const link = Path.join(modules, name)

@@ -1,7 +1,7 @@
 /** Renders Vega-Lite specifications as SVG. */
 import { Effect } from "effect"
 import { execFileSync } from "node:child_process"
-import { fromTool } from "../../../scripts/tools.ts"
+import { fromTool } from "../../../scripts/tools/fromTool.ts"
 
 /** Space between two plots, in pixels. */
 export const spacing = 80

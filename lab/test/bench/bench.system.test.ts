@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import type * as Effect from "effect/Effect"
 import * as path from "node:path"
-import { isInstalled, runSync } from "../../../scripts/processes.ts"
-import type * as calls from "../../src/bench/calls/measure.ts"
+import type * as calls from "../../../add-ons/cluster/bench/calls/measure.ts"
+import { isInstalled, runSync } from "../../../tests/support/processes.ts"
 
 type CallFigures = Effect.Success<ReturnType<typeof calls.measure>>
 

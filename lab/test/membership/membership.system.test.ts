@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Result, Schema } from "effect"
 import * as path from "node:path"
-import { runSync } from "../../../scripts/processes.ts"
+import { runSync } from "../../../tests/support/processes.ts"
 import { formatMillis, parseMillis } from "../../src/flags/durations.ts"
 import * as Detection from "../../src/membership/detection.ts"
 import type * as Experiments from "../../src/membership/experiments.ts"

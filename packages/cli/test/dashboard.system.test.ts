@@ -4,9 +4,9 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Logger } from "effect"
 import * as Path from "node:path"
-import { hasBrowser, launchBrowser } from "../../../examples/browser.ts"
-import { startCommand } from "../../../scripts/processes.ts"
-import { freePort } from "../../../scripts/servers/freePort.ts"
+import { hasBrowser, launchBrowser } from "../../../tests/support/browser.ts"
+import { startCommand } from "../../../tests/support/processes.ts"
+import { freePort } from "../../../tests/support/servers/freePort.ts"
 
 const token = "the-token-of-production"
 

@@ -3,7 +3,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, Schedule } from "effect"
 import * as Path from "node:path"
-import { canFindProcesses, start } from "../../../scripts/processes.ts"
+import { canFindProcesses, start } from "../../../tests/support/processes.ts"
 import * as SharedPort from "../src/internal/sharedPort.ts"
 import { run } from "./run.ts"
 

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto"
 import * as Dgram from "node:dgram"
 import * as Net from "node:net"
 import * as Tls from "node:tls"
-import { makeAuthority } from "../../../scripts/servers/certificates.ts"
+import { makeAuthority } from "../../../tests/support/servers/certificates.ts"
 import { run } from "./run.ts"
 
 const scope = Scope.makeUnsafe()

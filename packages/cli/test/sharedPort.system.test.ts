@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { once } from "node:events"
 import * as Net from "node:net"
 import { text } from "node:stream/consumers"
-import { freePort } from "../../../scripts/servers/freePort.ts"
+import { freePort } from "../../../tests/support/servers/freePort.ts"
 import * as SharedPort from "../src/internal/sharedPort.ts"
 
 const host = "127.0.0.1"

@@ -2,7 +2,7 @@
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Console, Effect } from "effect"
 import * as Path from "node:path"
-import { launchBrowser } from "../../../examples/browser.ts"
+import { launchBrowser } from "../../../tests/support/browser.ts"
 import { openTab, screens, serve, states } from "../test/served.ts"
 
 const folder = Path.join(import.meta.dirname, "../../../build/states")

@@ -2,7 +2,7 @@ import type { Dashboard } from "@effect-gossip/dashboard"
 import { assert, describe, layer } from "@effect/vitest"
 import { Context, Effect, Latch, Layer } from "effect"
 import type { Browser, Page } from "playwright-core"
-import { hasBrowser, launchBrowser } from "../../../examples/browser.ts"
+import { hasBrowser, launchBrowser } from "../../../tests/support/browser.ts"
 import { overviews, podName } from "./overviews.ts"
 import { openTab, screens, serve, states, ticking, token, violationsOf } from "./served.ts"
 

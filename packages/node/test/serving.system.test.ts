@@ -5,7 +5,7 @@ import { Effect, Layer, Logger, Schema } from "effect"
 import * as Fs from "node:fs"
 import * as Http from "node:http"
 import * as Path from "node:path"
-import { runSync } from "../../../scripts/processes.ts"
+import { runSync } from "../../../tests/support/processes.ts"
 import { refusal, start, temporaryDirectory } from "./nodes.ts"
 
 const Node = (options: NodeGossip.Options) =>

@@ -7,7 +7,7 @@ import { Context, Effect, Exit, Layer, Redacted, Schedule, Scope } from "effect"
 import { once } from "node:events"
 import * as Http from "node:http"
 import * as Net from "node:net"
-import { makeAuthority } from "../../../scripts/servers/certificates.ts"
+import { makeAuthority } from "../../../tests/support/servers/certificates.ts"
 import { start } from "./nodes.ts"
 
 const scope = Scope.makeUnsafe()

@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { root, runSync } from "../../../scripts/processes.ts"
+import { root, runSync } from "../../../tests/support/processes.ts"
 
 /**
  * Runs `failing.test.ts`: the tests with this name, or all tests. Returns the report of each failure, and the whole

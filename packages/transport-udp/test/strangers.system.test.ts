@@ -2,7 +2,7 @@ import type { Address } from "@effect-gossip/core/Address"
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Path from "node:path"
-import { startWorker } from "../../../scripts/processes.ts"
+import { startWorker } from "../../../tests/support/processes.ts"
 import { connect } from "./utils.ts"
 
 it.live("a sealed node allocates less than 32 MiB for a stranger that sends 4 MiB on each of 64 connections", () =>

@@ -8,8 +8,8 @@ import { assert } from "@effect/vitest"
 import { Console, Effect } from "effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { extract } from "../../../scripts/doctest.ts"
-import { root } from "../../../scripts/processes.ts"
+import { extract } from "../../support/doctest.ts"
+import { root } from "../../support/processes.ts"
 
 /**
  * Imports constants and classes from the only sample of a page that contains the text `marker`.

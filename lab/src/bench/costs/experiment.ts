@@ -1,7 +1,7 @@
 /** The form of an experiment of `pnpm bench costs`. `experiments.ts` lists all of them. */
 import type * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, type Scope } from "effect"
-import { run } from "../../../../scripts/processes.ts"
+import { run } from "../../../../tests/support/processes.ts"
 import type { Build } from "../builds.ts"
 
 export type Measurement<A> = Effect.Effect<A, Error, NodeServices.NodeServices | Scope.Scope>

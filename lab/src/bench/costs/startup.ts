@@ -3,7 +3,7 @@ import { Effect, FileSystem } from "effect"
 import * as Path from "node:path"
 import { pathToFileURL } from "node:url"
 import { build as bundle } from "rolldown"
-import { root } from "../../../../scripts/processes.ts"
+import { root } from "../../../../tests/support/processes.ts"
 import type { Build } from "../builds.ts"
 import * as Experiment from "./experiment.ts"
 

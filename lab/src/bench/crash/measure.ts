@@ -2,8 +2,8 @@
 import { Array, Console, Effect, Random } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
-import { startWorker } from "../../../../scripts/processes.ts"
-import { freePort } from "../../../../scripts/servers/freePort.ts"
+import { startWorker } from "../../../../tests/support/processes.ts"
+import { freePort } from "../../../../tests/support/servers/freePort.ts"
 import * as Builds from "../builds.ts"
 import type { Order } from "./process.ts"
 

@@ -1,7 +1,7 @@
 /** `pnpm bench overload`: a cold start and a rolling deploy of processes that share one core. */
 import { Console, Effect } from "effect"
 import * as Path from "node:path"
-import { run } from "../../../../scripts/processes.ts"
+import { run } from "../../../../tests/support/processes.ts"
 import * as Builds from "../builds.ts"
 import type { Figures, Scenario } from "./scenario.ts"
 

@@ -8,8 +8,8 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Array, Console, Effect, FileSystem, Option, Record } from "effect"
 import { randomBytes } from "node:crypto"
-import { type Machine, makeNetwork } from "../../../../scripts/ops/machines.ts"
-import type { Child } from "../../../../scripts/processes.ts"
+import { type Machine, makeNetwork } from "../../../../tests/ops/machines.ts"
+import type { Child } from "../../../../tests/support/processes.ts"
 
 export type Scenario = "start" | "deploy"
 

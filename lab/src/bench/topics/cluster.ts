@@ -2,8 +2,8 @@
 import { Array, Effect, Number, Order as Ordering, Schedule } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
-import { startWorker } from "../../../../scripts/processes.ts"
-import { freePort } from "../../../../scripts/servers/freePort.ts"
+import { startWorker } from "../../../../tests/support/processes.ts"
+import { freePort } from "../../../../tests/support/servers/freePort.ts"
 import type { Build } from "../builds.ts"
 import { type Order, processes, type Report, type Run, type Setup } from "./orders.ts"
 

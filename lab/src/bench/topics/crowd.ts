@@ -2,7 +2,7 @@
 import { NodeGossip } from "@effect-gossip/node"
 import { Effect, Redacted } from "effect"
 import { randomBytes } from "node:crypto"
-import { freePort } from "../../../../scripts/servers/freePort.ts"
+import { freePort } from "../../../../tests/support/servers/freePort.ts"
 import { measure } from "../broadcast.ts"
 
 const host = "127.0.0.1"

@@ -5,7 +5,7 @@
  */
 import { Console, Effect, Number } from "effect"
 import * as Path from "node:path"
-import { startRedis } from "../../../../scripts/servers/redis.ts"
+import { startRedis } from "../../../../tests/support/servers/redis.ts"
 import type * as Broadcast from "../broadcast.ts"
 import * as Builds from "../builds.ts"
 import { resultOf } from "../costs/experiment.ts"

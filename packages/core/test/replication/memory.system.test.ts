@@ -6,7 +6,7 @@ import * as Path from "node:path"
 import { setImmediate } from "node:timers/promises"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
-import { runSync } from "../../../../scripts/processes.ts"
+import { runSync } from "../../../../tests/support/processes.ts"
 
 setFlagsFromString("--expose-gc")
 const collectGarbage = runInNewContext("gc") as () => void

@@ -14,7 +14,7 @@ import * as os from "node:os"
 import * as path from "node:path"
 import { rolldown } from "rolldown"
 import { afterAll, beforeAll } from "vitest"
-import { type Child, start } from "../../../../../scripts/processes.ts"
+import { type Child, start } from "../../../../../tests/support/processes.ts"
 import { Carts, fill } from "../../membership/cluster/deploys.ts"
 import * as Sqlite from "./fixtures/sqlite.ts"
 

@@ -1,0 +1,79 @@
+/** Bugs that the search must find. Each of them removes one mechanism. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Queue from "effect/Queue"
+import * as Schedule from "effect/Schedule"
+import * as Plant from "../../../../packages/core/test/planted/plant.ts"
+import { EntityStore, type Write } from "../../src/EntityStore.ts"
+import { RecentCalls } from "../../src/internal/durable/calls/recentCalls.ts"
+import { Mutex } from "../../src/internal/durable/mutex.ts"
+import type { Troubles } from "./troubles.ts"
+import { Alarm } from "./workers.ts"
+
+export interface Bug {
+  readonly plant?: Plant.Plant
+  readonly store?: Layer.Layer<never, never, EntityStore>
+  /** The troubles of each run. Default: none. */
+  readonly troubles?: Troubles
+  /** The first seed to try. A seed that is known to show the bug saves time. Default: 0. */
+  readonly seed?: number
+  readonly problem: RegExp
+}
+
+/** All writes have the same owner and version, so the store refuses none. */
+const withoutFence = Layer.effect(
+  EntityStore,
+  EntityStore.useSync((store) => ({
+    ...store,
+    claim: (claims) => store.claim(claims, "anyone"),
+    write: (writes) => store.write(writes.map((write) => ({ ...write, owner: "anyone", version: 0 })))
+  }))
+)
+
+/** Each write seems to succeed at once, and follows in the background. So the gate holds nothing back. */
+const withoutGate = Layer.effect(
+  EntityStore,
+  Effect.gen(function*() {
+    const store = yield* EntityStore
+    const queue = yield* Queue.unbounded<ReadonlyArray<Write>>()
+    const write = (writes: ReadonlyArray<Write>) =>
+      Effect.retry(Effect.timeout(store.write(writes), "2 seconds"), Schedule.spaced("100 millis"))
+    yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(queue), write)))
+    return { ...store, write: (writes) => Effect.as(Queue.offer(queue, writes), writes.map(({ key }) => key)) }
+  })
+)
+
+/** The rows lose the marks of the attempts that have started. */
+const withoutMarks = Layer.effect(
+  EntityStore,
+  EntityStore.useSync((store) => ({
+    ...store,
+    write: (writes) =>
+      store.write(writes.map((write) => ({ ...write, value: write.value.replaceAll(`,"isStarted":true`, "") })))
+  }))
+)
+
+const withSharedMutex = Plant.method(Mutex.prototype, "join", (join) => {
+  const shared = new Mutex()
+  return () => join.call(shared)
+})
+
+export const bugs: Record<string, Bug> = {
+  "a former owner can still write": { store: withoutFence, seed: 16, problem: /^(lost|refused)/ },
+  "a reply does not wait for its commit": { store: withoutGate, seed: 3, problem: /^(lost|refused)/ },
+  "an entity does not recognize a repeated call": {
+    plant: Plant.method(RecentCalls.prototype, "find", () => () => undefined),
+    seed: 6,
+    problem: /^(repeated|refused)/
+  },
+  "a timer that kills its process is not counted": {
+    store: withoutMarks,
+    troubles: { killingTimer: Alarm },
+    problem: /^not isolated: a timer has killed/
+  },
+  "a hanging call blocks other entities": {
+    plant: withSharedMutex,
+    troubles: { hanging: 1 },
+    problem: /^not isolated: (call|timer) \d+ of/
+  }
+}

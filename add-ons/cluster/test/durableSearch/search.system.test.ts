@@ -1,0 +1,35 @@
+/** A few seeds of the search, and the proof that it can find bugs. `search.scale.ts` has more seeds. */
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import * as Plant from "../../../../packages/core/test/planted/plant.ts"
+import { bugs } from "./bugs.ts"
+import { makeTotals, program } from "./program.ts"
+import { cluster, faults, layerOf } from "./search.ts"
+
+it("durable entities lose and repeat nothing, and stay isolated, through faults and deploys", () => {
+  const totals = makeTotals()
+  // together, these seeds draw both kinds of kills, and hanging timers
+  const found = Simulation.explore({ ...cluster, faults, seeds: [1, 7], maxShrinks: 20, program: program(totals) })
+  assert.strictEqual(found._tag, "Held", Simulation.format(found))
+  assert.isAbove(totals.answers, totals.calls / 2)
+  assert.isAbove(totals.timers, 10)
+  assert.isAbove(totals.deletions, 0)
+  assert.isAbove(totals.updates, 50)
+  assert.isAbove(totals.probes, 15)
+  assert.isAbove(totals.kills, 0)
+  assert.isAbove(totals.hanging, 0)
+})
+
+it.each(Object.entries(bugs))("the search finds that %s", (_, bug) => {
+  const { plant = Plant.all(), problem, seed: first = 0, store, troubles = {} } = bug
+  const problems: Array<string> = []
+  // a failed run would start further runs that shrink its faults
+  const collect: ReturnType<typeof program> = (sim) =>
+    Effect.catch(program(makeTotals(), troubles)(sim), (error) => Effect.sync(() => void problems.push(String(error))))
+  for (let seed = first; seed < first + 60 && problems.length === 0; seed++) {
+    const search = { ...cluster, layer: layerOf(store), faults, seeds: [seed], program: collect }
+    Plant.during(plant, () => Simulation.explore(search))
+  }
+  assert.match(problems[0] ?? "no problem", problem)
+})

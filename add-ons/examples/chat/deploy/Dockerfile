@@ -1,0 +1,17 @@
+# An image of the chat. In the root of the repository: docker build --file add-ons/examples/chat/deploy/Dockerfile --tag chat .
+FROM node:24-slim AS build
+WORKDIR /source
+COPY . .
+RUN npx --yes pnpm@12.21.0 install --frozen-lockfile
+RUN npx rolldown add-ons/examples/chat/main.ts --platform node --dir /bundle && cp add-ons/examples/chat/page.* /bundle
+
+FROM node:24-slim
+WORKDIR /app
+COPY --from=build /bundle .
+# with NODE_ENV=production, a container that lacks its discovery fails, and does not become a cluster of its own
+ENV NODE_ENV=production HOST=0.0.0.0 PORT=8080
+# the user "node". Kubernetes needs the number for runAsNonRoot
+USER 1000
+EXPOSE 8080
+# start Node.js directly: npm and shells do not pass SIGTERM on, and the node could not hand its data over
+CMD ["node", "main.js"]

@@ -1,0 +1,30 @@
+/** `pnpm add-ons bench promises`: measures the built package `@effect-gossip/promises`, and its adapter for socket.io. */
+import { Console, Effect } from "effect"
+import * as Builds from "../../../lab/src/bench/builds.ts"
+import * as broadcasts from "./broadcasts.ts"
+import * as kill from "./kill.ts"
+import * as memory from "./memory.ts"
+
+export const rows = ["broadcasts", "kill", "memory"] as const
+
+export interface Options extends broadcasts.Options {
+  readonly only: ReadonlyArray<typeof rows[number]>
+  readonly kills: number
+  readonly idleSeconds: number
+}
+
+export const measure = Effect.fnUntraced(function*(options: Options) {
+  const build = yield* Builds.ofWorkingTree
+  const all = {
+    broadcasts: broadcasts.measure(build, options),
+    kill: kill.measure(build, options.kills),
+    memory: memory.measure(build, options.idleSeconds)
+  }
+  const figures: Record<string, { readonly holds: boolean }> = {}
+  for (const name of options.only) {
+    const { text, ...row } = yield* all[name]
+    figures[name] = row
+    yield* Console.log(`${row.holds ? "✓" : "✗"} ${text}`)
+  }
+  return { ...figures, holds: Object.values(figures).every(({ holds }) => holds) }
+}, Effect.scoped)

@@ -1,0 +1,138 @@
+import { assert, describe, layer } from "@effect/vitest"
+import { Context, Effect, Layer } from "effect"
+import type { Page } from "playwright-core"
+import { openTab, screens, violationsOf } from "../../../packages/dashboard/test/served.ts"
+import { hasBrowser, launchBrowser } from "../../../tests/support/browser.ts"
+import { build } from "../scripts/build.ts"
+import { parse, ticksPerRound } from "../src/run/scenario.ts"
+import * as Session from "../src/run/session.ts"
+
+class Site extends Context.Service<Site>()("Site", {
+  make: Effect.all({ browser: launchBrowser, html: Effect.promise(build) })
+}) {}
+
+const url = "http://localhost/any/folder/"
+
+/** Opens the page. Fails if it throws, violates its policy, or requests anything but itself. */
+const visit = Effect.fnUntraced(function*<A>(fragment: string, use: (page: Page) => Promise<A>, script = "") {
+  const { browser, html } = yield* Site
+  const { complaints, page } = yield* openTab(browser, { viewport: screens.desktop })
+  const result = yield* Effect.promise(async () => {
+    await page.route(/^http/, (route) => {
+      if (route.request().url() !== url) complaints.push(route.request().url())
+      return route.fulfill({ contentType: "text/html", body: html })
+    })
+    await page.addInitScript(script)
+    await page.goto(`${url}#${fragment}`)
+    await page.getByRole("toolbar").waitFor()
+    return use(page)
+  })
+  assert.deepStrictEqual(complaints, [])
+  return result
+})
+
+const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true })
+
+const figure = async (page: Page, name: string) => page.locator(`dt:text-is("${name}") + dd`).innerText()
+
+describe.runIf(hasBrowser)("the playground", () => {
+  layer(Layer.effect(Site, Site.make), { excludeTestServices: true, timeout: "2 minutes" })((it) => {
+    it.effect("shows an epidemic as soon as its nodes run, without a click", () =>
+      visit("", async (page) => {
+        const informed = page.getByRole("button", { name: "has the message" })
+        await informed.nth(3).waitFor()
+        await page.evaluate("time = 250")
+        await informed.nth(6).waitFor()
+        assert.strictEqual(await figure(page, "Reached"), "7 of 14")
+        // the test sets the time of the page, so the speed of the machine does not matter
+      }, "time = 0; performance.now = () => time"))
+
+    it.effect("spreads a rumor, and its URL gives the same run in Node", () =>
+      Effect.gen(function*() {
+        const shown = yield* visit("nodes=12&k=2&loss=10", async (page) => {
+          await button(page, "4×").click()
+          await button(page, "Kill node 7 (running)").click()
+          await button(page, "Publish a message").click()
+          await page.getByText(/All running nodes have the message|The message has stopped/).waitFor()
+          const informed = await page.getByRole("button", { name: "has the message" }).allInnerTexts()
+          return { informed: informed.map(Number), fragment: new URL(page.url()).hash }
+        })
+        const scenario = parse(shown.fragment)
+        assert.deepStrictEqual(scenario.steps.map(({ kind }) => kind), ["kill", "publish"])
+        const session = yield* Session.make(scenario)
+        yield* session.advance(scenario.steps.at(-1)!.tick + 30 * ticksPerRound)
+        const informed = session.frame().nodes.flatMap((state, node) => state === "Informed" ? [node] : [])
+        assert.isAbove(informed.length, 1)
+        assert.deepStrictEqual(shown.informed, informed)
+      }))
+
+    it.effect("replays the steps of a link with 100 nodes", () =>
+      visit("nodes=100&method=mail&steps=10.cut.50_12.publish.0", async (page) => {
+        await page.getByText("The message has stopped, and has missed 50 nodes.").waitFor()
+        assert.deepStrictEqual([await figure(page, "Reached"), await figure(page, "Copies")], ["50 of 100", "99"])
+      }))
+
+    it.effect("explains the residue of a rumor, and repairs it", () =>
+      visit("nodes=20&k=1&steps=0.publish.0", async (page) => {
+        await button(page, "4×").click()
+        await page.getByText("The missed nodes are the residue.").waitFor()
+        const missed = await page.getByRole("button", { name: "(missed)" }).count()
+        assert.strictEqual(await figure(page, "Reached"), `${20 - missed} of 20`)
+        await button(page, "Repair with anti-entropy").click()
+        await page.getByText("Anti-entropy has repaired the residue").waitFor()
+        assert.strictEqual(await figure(page, "Reached"), "20 of 20")
+      }))
+
+    it.effect("shows the detection of a crash, and gives the same crash to another protocol", () =>
+      visit("nodes=5", async (page) => {
+        await button(page, "4×").click()
+        await button(page, "Detect a crash").click()
+        await button(page, "Crash a node").click()
+        await page.getByText("The cluster has detected the crash of n2").waitFor()
+        assert.strictEqual(await figure(page, "Say dead"), "4")
+        await button(page, "Redis Cluster").click()
+        await page.getByRole("button", { name: "(says FAIL)" }).nth(3).waitFor()
+        await page.getByText(/^n\d marks n2 as PFAIL/).waitFor()
+        await button(page, "Pause").click()
+        await page.emulateMedia({ reducedMotion: "reduce" })
+        await page.setViewportSize(screens.phone)
+        assert.deepStrictEqual(await violationsOf(page), [])
+        assert.strictEqual(await page.evaluate(() => document.documentElement.scrollWidth), screens.phone.width)
+      }))
+
+    it.effect("starts a new run when a setting changes", () =>
+      visit("nodes=5&steps=0.kill.1", async (page) => {
+        await button(page, "Restart node 1 (killed)").waitFor()
+        await button(page, "Anti-entropy").click()
+        await button(page, "Kill node 1 (running)").waitFor()
+        assert.strictEqual(
+          new URL(page.url()).hash,
+          "#view=spread&seed=1&nodes=5&method=anti-entropy&mode=push&k=2&loss=0&detector=swim"
+        )
+      }))
+
+    it.effect("kills and restarts a node by keyboard, and shows what the other nodes report", () =>
+      visit("nodes=5", async (page) => {
+        await button(page, "4×").press("Enter")
+        await button(page, "Restart killed").focus()
+        for (const key of ["Tab", "ArrowRight", "ArrowRight", "Enter"]) await page.keyboard.press(key)
+        await page.getByRole("row", { name: /^n2.*Dead/ }).first().waitFor()
+        await page.keyboard.press("Space")
+        await page.getByRole("row", { name: /^n2.*Alive Ready/ }).waitFor()
+      }))
+
+    for (const nodes of [5, 50]) {
+      it.effect(`with ${nodes} nodes passes axe in light and dark, and fits a phone`, () =>
+        visit(`nodes=${nodes}&method=mail&steps=0.kill.1_0.cut.3_0.publish.0`, async (page) => {
+          await page.getByText("The message has stopped").waitFor()
+          await button(page, "Pause").click()
+          await page.emulateMedia({ reducedMotion: "reduce" })
+          assert.deepStrictEqual(await violationsOf(page), [])
+          await page.emulateMedia({ colorScheme: "dark" })
+          await page.setViewportSize(screens.phone)
+          assert.deepStrictEqual(await violationsOf(page), [])
+          assert.strictEqual(await page.evaluate(() => document.documentElement.scrollWidth), screens.phone.width)
+        }))
+    }
+  })
+})
