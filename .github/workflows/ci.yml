@@ -20,7 +20,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
@@ -40,4 +40,4 @@ jobs:
           sed --in-place --regexp-extended "s#^(  (effect|\"@effect/.+\")): .*#\1: $EFFECT#" pnpm-workspace.yaml
           npx --yes pnpm@12.21.0 install --no-frozen-lockfile
           echo "TRIED_EFFECT=$EFFECT" >> "$GITHUB_ENV"
-      - run: .ci/run
+      - run: .ci/run --full

@@ -1,6 +1,5 @@
 /**
- * Writes the JavaScript of the packages for users of Effect. As a program, it writes the folder `dist` of each of them.
- * `standalone.ts` does the same for `promises`.
+ * Writes the JavaScript of the packages for users of Effect.
  *
  * Node.js spends most of a start on resolving `import` statements. So all modules that the index of a package loads
  * share one file, and the file of a public module only passes its exports on. Modules outside of the index and the
@@ -9,8 +8,10 @@
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { build } from "rolldown"
-import { root } from "../../tests/support/processes.ts"
 import { pureDeclarations } from "./pureDeclarations.ts"
+
+/** The path of the program with which a package can write its JavaScript itself. */
+export const ownBundler = "scripts/bundle.ts"
 
 const publicModule = /^(?!internal\/)([a-z]+\/)?[A-Z]\w*\.ts$/
 
@@ -58,12 +59,4 @@ export const bundlePackage = async (folder: string, to: string): Promise<void> =
       sourcemapExcludeSources: true
     }
   })
-}
-
-if (import.meta.main) {
-  for (const file of Fs.globSync("packages/*/tsconfig.build.json", { cwd: root })) {
-    const folder = Path.join(root, Path.dirname(file))
-    if (Path.basename(folder) === "promises") continue
-    await bundlePackage(folder, Path.join(folder, "dist"))
-  }
 }

@@ -3,6 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
+import { findInPackages, guides, read } from "../../tests/support/layout.ts"
 import { root } from "../../tests/support/processes.ts"
 import { checkTag, findPackages, linkTo, toPublished, toPublishedReadme } from "./packages.ts"
 
@@ -55,12 +56,6 @@ describe("the published packages", () => {
         })
     ).pipe(Effect.provide(NodeServices.layer)))
 
-  it("let an application install promises without Effect and without our other packages", () => {
-    const { dependencies, peerDependencies } = manifests.find(({ name }) => name === "@effect-gossip/promises")!
-    const required = Object.keys({ ...dependencies, ...peerDependencies })
-    assert.deepStrictEqual(required, ["@standard-schema/spec", "socket.io-adapter", "socket.io"])
-  })
-
   it("name the repository that publishes them, as provenance requires", () => {
     const repository = "https://example.com/owner/name"
     for (const manifest of manifests) {
@@ -84,8 +79,7 @@ describe("the published packages", () => {
   })
 
   it("have guides that install this version of Effect's packages, because npm refuses a later one", () => {
-    const text = fs.globSync(["README.md", "docs/**/*.md", "packages/*/README.md"], { cwd: root })
-      .map((file) => fs.readFileSync(path.join(root, file), "utf8")).join("")
+    const text = ["README.md", ...guides, ...findInPackages("README.md")].map(read).join("")
     const installed = text.match(/npm install [^`\n]+/g)!.join(" ").match(/@effect\/\S+/g)!
     assert.deepStrictEqual(installed.filter((name) => !name.endsWith(`@${rangesOf(/^effect$/)}`)), [])
   })

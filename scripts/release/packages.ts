@@ -2,6 +2,7 @@
 import { Effect, FileSystem, Schema } from "effect"
 import { hash } from "node:crypto"
 import * as Path from "node:path"
+import { packageFolders } from "../../tests/support/layout.ts"
 import { root, run } from "../../tests/support/processes.ts"
 import { fromTool } from "../tools/fromTool.ts"
 
@@ -18,7 +19,7 @@ interface Manifest {
   readonly publishConfig: { readonly access: string; readonly bin?: object; readonly exports: object }
 }
 
-interface Package {
+export interface Package {
   readonly folder: string
   readonly manifest: Manifest
 }
@@ -34,9 +35,8 @@ export class WrongTag extends Schema.TaggedError<WrongTag>()("WrongTag", { messa
 /** Returns the packages that are published. Each one comes after the packages that it requires. */
 export const findPackages = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
-  const names = yield* fs.readDirectory(Path.join(root, "packages"))
-  const packages = yield* Effect.forEach(names.toSorted(), (name) => {
-    const folder = Path.join(root, "packages", name)
+  const packages = yield* Effect.forEach(packageFolders, (path) => {
+    const folder = Path.join(root, path)
     return Effect.map(
       fs.readFileString(Path.join(folder, "package.json")),
       (text): Package => ({ folder, manifest: JSON.parse(text) })
@@ -134,13 +134,17 @@ export const packPackages = Effect.fnUntraced(function*(options: PackOptions) {
 const runTool = (name: string, args: ReadonlyArray<string>) =>
   run(fromTool("release", `.bin/${name}`), args, { env: { PATH: process.env["PATH"]! } })
 
-/** Checks tarballs with publint and "Are the types wrong?". Only `promises` must also work from CommonJS. */
-const lintTarballs = (tarballs: ReadonlyArray<Tarball>) =>
-  Effect.forEach(tarballs, ({ file, name }) =>
-    Effect.andThen(
-      runTool("publint", ["run", file, "--strict"]),
-      runTool("attw", [file, "--profile", name === "@effect-gossip/promises" ? "strict" : "esm-only"])
-    ), { concurrency: 2, discard: true })
+/** Checks tarballs with publint and "Are the types wrong?". A package of ES modules need not work from CommonJS. */
+const lintTarballs = Effect.fnUntraced(function*(tarballs: ReadonlyArray<Tarball>) {
+  const packages = yield* findPackages
+  const lint = Effect.fnUntraced(function*({ file, name, version }: Tarball) {
+    const { manifest } = packages.find(({ manifest }) => manifest.name === name)!
+    const { type } = JSON.parse(toPublished(manifest, version))
+    yield* runTool("publint", ["run", file, "--strict"])
+    yield* runTool("attw", [file, "--profile", type === "module" ? "esm-only" : "strict"])
+  })
+  yield* Effect.forEach(tarballs, lint, { concurrency: 2, discard: true })
+})
 
 /** Writes the list that `publish.sh` reads: the package, the file and the hash of each tarball. */
 export const writeList = Effect.fnUntraced(function*(folder: string, tarballs: ReadonlyArray<Tarball>) {

@@ -1,42 +1,75 @@
-/**
- * `pnpm tarballs`: packs the packages, and prints two commands. The first one installs the gossip library, and the
- * packages that are built on it. The second one installs only `@effect-gossip/promises`.
- */
+/** `pnpm tarballs`: packs the packages, and prints commands that install them. The first one has only the library. */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, FileSystem } from "effect"
 import * as Path from "node:path"
 import { root } from "../../tests/support/processes.ts"
-import { build, packPackages, withRanges } from "./packages.ts"
+import { build, findPackages, type Package, packPackages, withRanges } from "./packages.ts"
 
 /** Quotes an argument for the shell if it contains special characters. */
 const quote = (text: string): string => /^[\w/.@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 
 const folder = Path.join(root, "build/tarballs")
 
-/**
- * Returns a command that copies the tarballs that match `pattern` into a project, and installs the copies. The project's
- * `package.json` records the path of each tarball, so the path of an original would work only on this machine.
- */
-const installCommand = (pattern: string, peers: ReadonlyArray<string> = []): string => {
-  const packages = [`./vendor/${pattern}`, ...peers.map(quote)]
-  return `mkdir -p vendor && cp ${quote(folder)}/${pattern} vendor && npm install ${packages.join(" ")}`
+const library = ["core", "transport-udp", "node", "testkit"].map((name) => `@effect-gossip/${name}`)
+
+const needsEffect = ({ manifest }: Package) => manifest.peerDependencies?.["effect"] !== undefined
+
+/** A set of packages that one command installs. */
+interface Choice {
+  readonly title: string
+  /** The subfolder that gets the tarballs, so that a short pattern names them. */
+  readonly subfolder: string
+  readonly packages: ReadonlyArray<Package>
 }
 
+const choicesAmong = (all: ReadonlyArray<Package>): ReadonlyArray<Choice> => {
+  const withTools = all.filter(({ folder }) => Path.dirname(folder) === Path.join(root, "packages"))
+  const choices: Array<Choice> = [
+    {
+      title: "The gossip library",
+      subfolder: "library",
+      packages: all.filter(({ manifest }) => library.includes(manifest.name))
+    },
+    { title: "The library, the command `effect-gossip` and the dashboard", subfolder: "tools", packages: withTools }
+  ]
+  if (all.length > withTools.length) {
+    choices.push({ title: "All that, and the add-ons", subfolder: "all", packages: all })
+  }
+  for (const standalone of all.filter((each) => !needsEffect(each))) {
+    const title = `Only ${standalone.manifest.name}, which needs no knowledge of Effect`
+    choices.push({ title, subfolder: Path.basename(standalone.folder), packages: [standalone] })
+  }
+  return choices
+}
+
+/**
+ * Returns a command that copies the tarballs of a choice into a project, and installs the copies. The project's
+ * `package.json` records the path of each tarball, so the path of an original would work only on this machine.
+ */
+const installCommand = Effect.fnUntraced(function*({ packages, subfolder }: Choice) {
+  const peers = packages.some(needsEffect) ? yield* withRanges(["@effect/platform-node", "effect"]) : []
+  const installed = [`./vendor/effect-gossip-*-${packages[0]!.manifest.version}.tgz`, ...peers.map(quote)]
+  return `mkdir -p vendor && cp ${quote(folder)}/${subfolder}/*.tgz vendor && npm install ${installed.join(" ")}`
+})
+
 const program = Effect.gen(function*() {
+  const fs = yield* FileSystem.FileSystem
   yield* Console.log("Building and packing the packages")
   yield* build
-  yield* (yield* FileSystem.FileSystem).remove(folder, { recursive: true, force: true })
+  yield* fs.remove(folder, { recursive: true, force: true })
   const tarballs = yield* packPackages({ to: folder })
-  const { file, version } = tarballs.find(({ name }) => name === "@effect-gossip/promises")!
-  const peers = yield* withRanges(["@effect/platform-node", "effect"])
   yield* Console.log("Run one of these commands in the folder of your project. It copies the tarballs into `vendor`.")
   yield* Console.log("Commit that folder, so that the project also installs on other machines.")
-  yield* Console.log("If you use pnpm, replace `npm install` with `pnpm add`.\n")
-  yield* Console.log("For the gossip library, in an application that is written with Effect:\n")
-  yield* Console.log(`${installCommand(`effect-gossip-*-${version}.tgz`, peers)}\n`)
-  yield* Console.log("For @effect-gossip/promises alone, which needs no knowledge of Effect:\n")
-  yield* Console.log(installCommand(Path.basename(file)))
+  yield* Console.log("If you use pnpm, replace `npm install` with `pnpm add`.")
+  for (const [index, choice] of choicesAmong(yield* findPackages).entries()) {
+    yield* fs.makeDirectory(Path.join(folder, choice.subfolder))
+    for (const { manifest } of choice.packages) {
+      const { file } = tarballs.find(({ name }) => name === manifest.name)!
+      yield* fs.copyFile(file, Path.join(folder, choice.subfolder, Path.basename(file)))
+    }
+    yield* Console.log(`\n${index + 1}. ${choice.title}:\n\n${yield* installCommand(choice)}`)
+  }
 })
 
 program.pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

@@ -1,20 +1,15 @@
 /** A cluster on loopback whose nodes serve their metrics over HTTP. A test breaks its edges while it runs. */
-import { GossipCluster } from "@effect-gossip/cluster"
 import { Gossip, ReplicatedMap, Strategy, Swim, Topic, Transport } from "@effect-gossip/core"
 import * as GossipHttp from "@effect-gossip/core/observability/GossipHttp"
-import { Lease, LeaseStore } from "@effect-gossip/lease"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Clock, Context, Effect, Latch, Layer, Metric, Schema } from "effect"
-import { Entity } from "effect/cluster"
 import { HttpRouter } from "effect/http"
-import { Rpc } from "effect/rpc"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 
 export class News extends Topic.Service<News>()("News", { payload: Schema.String, capacity: 4 }) {}
 class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
-const Room = Entity.make("Room", [Rpc.make("Ping")])
 
 /** A message on this topic causes a defect in the node. */
 export class Poison extends Topic.Service<Poison>()("Poison", { payload: Schema.String }) {}
@@ -43,7 +38,6 @@ interface Faults {
   rumorDelay: number
   /** Milliseconds by which the node's wall clock is ahead. */
   skew: number
-  isStoreDown: boolean
 }
 
 const faultyTransport = (inner: Transport.Transport["Service"], faults: Faults): Transport.Transport["Service"] => ({
@@ -63,44 +57,28 @@ const faultyClock = (inner: Clock.Clock, faults: Faults): Clock.Clock => {
   return Object.assign(Object.create(inner), { currentTimeMillisUnsafe: now, currentTimeMillis: Effect.sync(now) })
 }
 
-const faultyStore = (inner: LeaseStore.LeaseStore["Service"], faults: Faults): LeaseStore.LeaseStore["Service"] => {
-  const guard = <A, E>(call: Effect.Effect<A, E>) => Effect.suspend(() => faults.isStoreDown ? Effect.never : call)
-  return {
-    list: guard(inner.list),
-    read: (key) => guard(inner.read(key)),
-    compareAndSet: (key, expected, value) => guard(inner.compareAndSet(key, expected, value)),
-    delete: (key, expected) => guard(inner.delete(key, expected))
-  }
-}
-
 export interface Options {
   readonly nodes: number
-  readonly hasEntities?: boolean
+  /** Runs on each node. */
+  readonly application?: Layer.Layer<never, never, Gossip.Services>
 }
 
-export const start = Effect.fnUntraced(function*({ hasEntities = false, nodes }: Options) {
-  const store = yield* LeaseStore.makeMemory
+export const start = Effect.fnUntraced(function*({ application = Layer.empty, nodes }: Options) {
   const clock = yield* Clock.Clock
   const seeds: Array<string> = []
 
   const startNode = Effect.fnUntraced(function*(name: string) {
-    const faults: Faults = { cutOff: Latch.makeUnsafe(), blocksUdp: false, rumorDelay: 0, skew: 0, isStoreDown: false }
+    const faults: Faults = { cutOff: Latch.makeUnsafe(), blocksUdp: false, rumorDelay: 0, skew: 0 }
     const transport = yield* UdpTransport.make({ host: "127.0.0.1", port: 0 })
     const server = createServer()
-    const entities = Layer.provide(
-      Room.toLayer({ Ping: () => Effect.void }),
-      GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 4 } })
-    )
     const services = yield* HttpRouter.serve(GossipHttp.layer(), { disableLogger: true }).pipe(
       Layer.provide(NodeHttpServer.layer(() => server, { host: "127.0.0.1", port: 0 })),
       Layer.provideMerge([News.layer, Flags.layer, Layer.provide(Poison.layer, poisonous)]),
-      Layer.provide(hasEntities ? entities : Layer.empty),
-      Layer.provide(Lease.layer({ duration: "6 seconds" })),
+      Layer.provide(application),
       Gossip.provideNode(Gossip.layer({ name, seeds: [...seeds], canaryInterval: "1 second", leaveTimeout: 0 })),
       Layer.provide([
         Swim.layer(),
-        Layer.succeed(Transport.Transport, faultyTransport(transport, faults)),
-        Layer.succeed(LeaseStore.LeaseStore, faultyStore(store, faults))
+        Layer.succeed(Transport.Transport, faultyTransport(transport, faults))
       ]),
       Layer.fresh,
       Layer.build,

@@ -32,15 +32,17 @@ const wrote = Effect.fnUntraced(function*(runtime: Runtime, process: Child, line
 })
 
 /**
- * Starts the quickstart in `folder` on all runtimes. Then each node leaves the cluster and joins again, and all others
+ * Starts the quickstart on all runtimes. Then each node leaves the cluster and joins again, and all others
  * must notice both events.
+ *
+ * @param folder a project that has the command `effect-gossip`
  */
-export const run = Effect.fnUntraced(function*(folder: string, runtimes: ReadonlyArray<Runtime>) {
+export const run = Effect.fnUntraced(function*(quickstart: string, folder: string, runtimes: ReadonlyArray<Runtime>) {
   const nodes = new Map<Runtime, Node>()
 
   /** Starts a node, and waits until it sees all others and all others see it. Then waits until all have got its message. */
   const join = Effect.fnUntraced(function*(runtime: Runtime, times: number) {
-    const process = yield* startCommand(runtime.command, [...runtime.args, "main.ts"], {
+    const process = yield* startCommand(runtime.command, [...runtime.args, quickstart], {
       cwd: folder,
       env: { GOSSIP_NAME: runtime.name, ...Command.variables(folder) }
     })

@@ -14,11 +14,8 @@ export type Manager = keyof typeof managers
  * Splits each printed command into the shell command that copies the tarballs, and the packages that it then installs.
  * So the test can delete the originals between these two steps.
  */
-export const parse = (output: string) => {
-  const [all, promises] = Array.from(
-    output.matchAll(/^(.+) && npm install (.+)$/gm),
-    ([, copy, packages]) => ({ copy: copy!, packages: packages! })
-  )
-  if (promises === undefined || all === undefined) throw new Error(`Expected two install commands in:\n${output}`)
-  return { promises, all }
-}
+export const parse = (output: string) =>
+  Array.from(output.matchAll(/^(.+) && npm install (.+)$/gm), ([, copy, packages]) => ({
+    copy: copy!,
+    packages: packages!
+  }))

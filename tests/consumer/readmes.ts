@@ -18,7 +18,7 @@ export interface Readme {
 const block = (text: string, opening: string): string | undefined =>
   new RegExp(`^\`\`\`${opening}\\n([^]*?)^\`\`\``, "m").exec(text)?.[1]
 
-const read = (path: string): Readme => {
+export const parseReadme = (path: string): Readme => {
   const text = NodeFS.readFileSync(Path.join(root, path), "utf8")
   const pack = block(text, "sh pack")
   if (pack === undefined) throw new Error(`${path} contains no block that opens with "sh pack"`)
@@ -31,9 +31,3 @@ const read = (path: string): Readme => {
   }
   return { path, pack, prepare: block(text, "sh project") ?? "", programs }
 }
-
-/** The repository's README, followed by the README of each package. */
-export const readmes: ReadonlyArray<Readme> = [
-  "README.md",
-  ...NodeFS.globSync("packages/*/README.md", { cwd: root }).toSorted()
-].map(read)

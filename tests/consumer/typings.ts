@@ -7,6 +7,7 @@ import * as Assert from "node:assert/strict"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { extract } from "../support/doctest.ts"
+import { findInPackages, findSampleFiles, packageFolders } from "../support/layout.ts"
 import { root, run } from "../support/processes.ts"
 
 const read = (folder: string, file: string) => Fs.readFileSync(Path.join(folder, file), "utf8")
@@ -38,21 +39,27 @@ export const checkHiddenMembers = (installed: string) =>
     Assert.deepEqual(visible, [], "The typings contain members with the tag @internal")
   })
 
-/** Compiles the samples of the guides and of the public modules against the built typings. Build the packages first. */
-export const checkSamples = Effect.gen(function*() {
+/**
+ * Compiles the samples of the guides and of the public modules against the built typings. Build the packages first.
+ *
+ * @param home the root of the repository for the samples of the library, or its folder `add-ons`
+ */
+export const checkSamples = Effect.fnUntraced(function*(home: string) {
   const fs = yield* FileSystem.FileSystem
+  yield* fs.makeDirectory(Path.join(home, "build"), { recursive: true })
   // the folder is in the repository, because the samples also import its other dependencies, such as Fastify
-  const folder = yield* fs.makeTempDirectoryScoped({ directory: Path.join(root, "build"), prefix: "samples-" })
-  const documents = ["{README,AGENTS}.md", "docs/**/*.md", "packages/*/README.md", "packages/*/src/**/[A-Z]*.ts"]
-  for (const file of Fs.globSync(documents, { cwd: root })) {
+  const folder = yield* fs.makeTempDirectoryScoped({ directory: Path.join(home, "build"), prefix: "samples-" })
+  const { files } = findSampleFiles(...findInPackages("src/**/[A-Z]*.ts")).find(({ project }) => project === home)!
+  for (const file of files) {
     for (const { code, line } of extract(file, read(root, file))) {
       yield* fs.writeFileString(Path.join(folder, `${file.replaceAll(/[/.]/g, "_")}_${line}.ts`), code)
     }
   }
-  // A reference makes the compiler read the typings in `dist` instead of the sources. `promises` has no hidden members,
-  // and the release puts its typings where a reference does not look for them. So the samples use its sources.
-  const references = Fs.globSync("packages/*/tsconfig.build.json", { cwd: root, exclude: ["add-ons/promises/*"] })
-    .map((file) => ({ path: Path.join(root, file) }))
+  // A reference makes the compiler read the typings in `dist` instead of the sources. A package that is published as
+  // CommonJS has its typings where a reference does not look for them. So the samples use its sources.
+  const references = packageFolders
+    .filter((path) => JSON.parse(read(root, `${path}/package.json`)).publishConfig.type !== "commonjs")
+    .map((path) => ({ path: Path.join(root, path, "tsconfig.build.json") }))
   const compilerOptions = {
     composite: false,
     incremental: false,
@@ -65,4 +72,4 @@ export const checkSamples = Effect.gen(function*() {
   const project = { extends: Path.join(root, "tsconfig.base.json"), include: ["."], references, compilerOptions }
   yield* fs.writeFileString(Path.join(folder, "tsconfig.json"), JSON.stringify(project))
   yield* run(Path.join(root, "node_modules/.bin/tsc"), ["-p", folder])
-}).pipe(Effect.scoped)
+}, Effect.scoped)

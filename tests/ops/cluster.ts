@@ -25,9 +25,11 @@ const describe = ({ problems }: Overview.Document): string =>
 const caused = ({ problems }: Overview.Document, expected?: string) =>
   problems.filter(({ kind }) => kind === expected || kind !== "Stalled" || loadavg()[0]! < 2 * availableParallelism())
 
-/** @param shared the variables of all nodes */
-export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, string>, program = "application.ts") {
-  const application = Path.join(import.meta.dirname, program)
+/**
+ * @param shared the variables of all nodes
+ * @param application the path of the program of each node
+ */
+export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, string>, application: string) {
   const directory = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped({ prefix: "ops-" })
   const local = { GOSSIP_LOCAL_DIRECTORY: directory }
   const nodes = new Map<string, Child>()

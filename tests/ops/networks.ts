@@ -1,17 +1,23 @@
 /** Nodes must choose addresses that their peers can reach, on the networks of several platforms. */
 import { Effect, FileSystem } from "effect"
-import { globSync } from "node:fs"
 import { run } from "../support/processes.ts"
 import { makeAuthority } from "../support/servers/certificates.ts"
 import { makeCluster } from "./cluster.ts"
 import { type Machine, makeNetwork } from "./machines.ts"
 
-const key = { GOSSIP_KEYS: btoa("k".repeat(32)) }
+const bareNode = `${import.meta.dirname}/bareNode.ts`
+
+export const key = { GOSSIP_KEYS: btoa("k".repeat(32)) }
 const seeds = { GOSSIP_SEEDS: "shop.internal:7946" }
 
 /** Makes two machines with their own `/etc/hosts` and `/etc/resolv.conf`. `script` changes the network of a machine. */
-const makePair = Effect.fnUntraced(
-  function*(number: number, env: Record<string, string>, script: (index: number) => string, nameServer = "127.0.0.1") {
+export const makePair = Effect.fnUntraced(
+  function*(
+    number: number,
+    env: Record<string, string>,
+    script: (index: number) => string,
+    { nameServer = "127.0.0.1", program = bareNode }: { nameServer?: string; program?: string } = {}
+  ) {
     const fs = yield* FileSystem.FileSystem
     const etc = yield* fs.makeTempDirectoryScoped()
     const publish = (...ips: Array<string>) =>
@@ -27,7 +33,7 @@ const makePair = Effect.fnUntraced(
         machine.enter(["unshare", "--mount", "sh", "-ec", mount, "sh", process.execPath, ...args], env)
       return { ...machine, start }
     })
-    const cluster = yield* makeCluster(env, "bareNode.ts")
+    const cluster = yield* makeCluster(env, program)
 
     /** Checks the logged choice of each node, and that the cluster is healthy. */
     const expect = Effect.fnUntraced(function*(title: string, choices: Record<string, string>) {
@@ -42,7 +48,7 @@ const makePair = Effect.fnUntraced(
 )
 
 /** Each machine has the same IPv4 address with the default route, and a public IPv6 address. Peers reach neither. */
-const likeFly =
+export const likeFly =
   (number: number) =>
   (
     index: number
@@ -86,31 +92,13 @@ const lateName = Effect.gen(function*() {
 })
 
 const nameAfterStart = Effect.gen(function*() {
-  const { a, b, cluster, expect, publish } = yield* makePair(13, { ...seeds, ...key }, likeFly(13), "fdaa:13::3")
+  const { a, b, cluster, expect, publish } = yield* makePair(13, { ...seeds, ...key }, likeFly(13), {
+    nameServer: "fdaa:13::3"
+  })
   yield* cluster.start("a", a, { env: { GOSSIP_JOIN_TIMEOUT: "1 second" } })
   yield* publish("fdaa:13::1")
   yield* cluster.start("b", b)
   yield* expect("a name that appears after the start", { a: "fdaa:13::1, because it has the route to the name server" })
-})
-
-const database = Effect.gen(function*() {
-  const env = { ...key, GOSSIP_DISCOVERY: "sql", DATABASE_URL: "postgres://ops@shop.internal/postgres" }
-  const { a, b, cluster, expect, publish } = yield* makePair(
-    14,
-    { ...env, GOSSIP_LEASE_DURATION: "30 seconds" },
-    likeFly(14)
-  )
-  const bin = globSync("/usr/lib/postgresql/*/bin").at(-1)
-  if (bin === undefined && process.env["CI"] === undefined) return
-  const data = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped()
-  const script = `${bin}/initdb -D ${data} -U ops --no-sync; echo "host all all ::/0 trust" >${data}/pg_hba.conf
-    exec ${bin}/postgres -D ${data} -h :: -k "" -c fsync=off`
-  // PostgreSQL refuses to run as root
-  const server = yield* a.enter(["unshare", "--map-user=1000", "--map-group=1000", "sh", "-ec", script])
-  yield* Effect.timeout(server.wrote(/ready to accept connections/), "2 minutes")
-  yield* publish("fdaa:14::1")
-  yield* Effect.all([cluster.start("a", a), cluster.start("b", b)], { concurrency: 2 })
-  yield* expect("discovery through a database", { b: "fdaa:14::2, because it has the route to the database" })
 })
 
 /** The recipe for Docker's bridge: `b` is a container. Its machine 10.0.15.254 forwards the port. */
@@ -138,12 +126,12 @@ const publishedPort = Effect.gen(function*() {
 const noNetwork = Effect.gen(function*() {
   const { a, cluster } = yield* makePair(16, {}, () => "ip address flush dev eth0")
   const env = { ...key, GOSSIP_SEEDS: "10.0.0.1:7946", GOSSIP_JOIN_TIMEOUT: "1 second" }
-  const { wrote } = yield* a.start([`${import.meta.dirname}/bareNode.ts`], env)
+  const { wrote } = yield* a.start([bareNode], env)
   const [line] = yield* wrote(/listens at \S+|this machine has no address/)
   if (line.startsWith("listens")) return yield* cluster.failure(`without a network, the node ${line}`)
 })
 
 export const platforms = Effect.all(
-  [onlyIpv6, severalNetworks, lateName, nameAfterStart, database, publishedPort, noNetwork].map(Effect.scoped),
+  [onlyIpv6, severalNetworks, lateName, nameAfterStart, publishedPort, noNetwork].map(Effect.scoped),
   { concurrency: 4, discard: true }
 )

@@ -2,20 +2,19 @@
  * Keeps `exports.txt` current, so that each new export shows in a review. After an intended change, run
  * `pnpm test exportList --update`.
  *
- * The list has one line for each name that a user can import, such as `core/topic/Topic: Service`. It leaves out the
+ * The add-ons have their own list. A list has one line for each name that a user can import, such as `core/topic/Topic: Service`. It leaves out the
  * paths with `internal`, which only our own packages use.
  */
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { type ESTree, parseSync } from "rolldown/utils"
 import { assert, expect, it } from "vitest"
+import { hasAddOns, packageFolders, read } from "../support/layout.ts"
 import { root } from "../support/processes.ts"
 
-const read = (file: string) => fs.readFileSync(path.join(root, file), "utf8")
-
 /** Returns the import paths of a package, such as `core/topic/Topic`, each with its file. */
-const entriesOf = (name: string): ReadonlyArray<{ readonly specifier: string; readonly file: string }> => {
-  const folder = `packages/${name}`
+const entriesOf = (folder: string): ReadonlyArray<{ readonly specifier: string; readonly file: string }> => {
+  const name = path.basename(folder)
   const exports: Record<string, string | null> = JSON.parse(read(`${folder}/package.json`)).exports
   return Object.entries(exports).flatMap(([subpath, target]) => {
     if (!target?.endsWith(".ts") || subpath.includes("internal")) return []
@@ -25,7 +24,7 @@ const entriesOf = (name: string): ReadonlyArray<{ readonly specifier: string; re
   })
 }
 
-const entries = fs.readdirSync(path.join(root, "packages")).flatMap(entriesOf)
+const entries = packageFolders.flatMap(entriesOf)
 
 const nameOf = (node: ESTree.Node | null): string => {
   if (node?.type !== "Identifier") throw new Error(`The list needs a plain name for each export, but got ${node?.type}`)
@@ -64,9 +63,14 @@ const exportedBy = (statement: ESTree.Node, file: string): ReadonlyArray<string>
   })
 }
 
+const listOf = (folder: string): string =>
+  entries.filter(({ file }) => file.startsWith(folder))
+    .flatMap(({ file, specifier }) => exportsOf(file).map((name) => `${specifier}: ${name}\n`))
+    .toSorted().join("")
+
 it("exports.txt lists all exports. If a change is intended, run `pnpm test exportList --update`", async () => {
-  const lines = entries.flatMap(({ file, specifier }) => exportsOf(file).map((name) => `${specifier}: ${name}\n`))
-  await expect(lines.toSorted().join("")).toMatchFileSnapshot("exports.txt")
+  await expect(listOf("packages/")).toMatchFileSnapshot("exports.txt")
+  if (hasAddOns) await expect(listOf("add-ons/")).toMatchFileSnapshot("../../add-ons/tests/exports.txt")
 })
 
 it("each module is either stable according to the changelog, or has the tag `@stability unstable`", () => {

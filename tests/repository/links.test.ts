@@ -2,8 +2,8 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { assert, describe, it } from "vitest"
-
-const root = path.join(import.meta.dirname, "../..")
+import { findFiles, findInPackages, guides, hasAddOns, read } from "../support/layout.ts"
+import { root } from "../support/processes.ts"
 
 /** The READMEs of the packages are also shown on npm, so they link to this address. */
 const repository = "https://github.com/effect-gossip/effect-gossip/blob/main/"
@@ -29,46 +29,49 @@ const isDead = (document: string, link: string): boolean => {
     : file === ""
     ? document
     : path.join(path.dirname(document), file)
+  if (!hasAddOns && target.startsWith(path.join(root, "add-ons"))) return false
   if (!fs.existsSync(target)) return true
   return anchor !== undefined && !anchors(fs.readFileSync(target, "utf8")).has(anchor)
 }
 
 /** The pages that explain a folder of sources. */
-const folderPages = fs.globSync("packages/*/src/**/README.md", { cwd: root }).toSorted()
+const folderPages = findInPackages("src/**/README.md")
+
+const deadLinks = (file: string) =>
+  Array.from(withoutCode(read(file)).matchAll(/(?:\]\(|\bsrc(?:set)?=")([^)"\s]+)/g), ([, link = ""]) => link)
+    .filter((link) => link.startsWith(repository) || !/^\w+:/.test(link))
+    .filter((link) => isDead(path.join(root, file), link))
+
+const outdatedExcerpts = (file: string) =>
+  Array.from(read(file).matchAll(/^```\w+ file=(\S+)\n([^]*?)^```/gm))
+    .filter(([, source = "", code = ""]) => !read(source).includes(code))
+    .map(([excerpt]) => excerpt)
+
+const sources = findFiles("**/*.ts")
+
+const missingFiles = (file: string) => {
+  // The page of a folder names files and folders by their path from that folder.
+  if (folderPages.includes(file)) {
+    const names = Array.from(read(file).matchAll(/`([\w/.-]+(?:\.ts|\/))`/g), ([, name = ""]) => name)
+    return names.filter((name) => !fs.existsSync(path.join(root, path.dirname(file), name)))
+  }
+  // The reader creates the files of a README, and the file in a sentence such as "Save the test as `shop.test.ts`".
+  if (file.endsWith("README.md")) return []
+  return Array.from(
+    withoutCode(read(file)).matchAll(/(?<!\b[Ss]ave .*\sas\s)`([\w/.-]+\.ts)`/g),
+    ([, name = ""]) => name
+  )
+    .filter((name) => !sources.some((source) => `/${source}`.endsWith(`/${name}`)))
+}
 
 describe("documents", () => {
-  const sources = fs.globSync("{packages,lab,playground,scripts,tests,examples,site}/**/*.ts", {
-    cwd: root,
-    exclude: (file) => /\b(node_modules|dist|build)\b/.test(file)
-  })
+  const others = findFiles("*.md", "{add-ons,examples,packages}/**/README.md", "packages/core/spec/*.md")
 
-  const documents = fs.globSync(
-    ["{,examples/}*.md", "docs/**/*.md", "{examples,packages}/*/README.md", "packages/core/spec/*.md"],
-    { cwd: root }
-  ).toSorted()
-
-  for (const file of [...documents, ...folderPages]) {
-    const text = withoutCode(fs.readFileSync(path.join(root, file), "utf8"))
-
-    it(`${file} links to existing files and headings`, () => {
-      const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) => link)
-      const own = links.filter((link) => link.startsWith(repository) || !/^\w+:/.test(link))
-      assert.deepStrictEqual(own.filter((link) => isDead(path.join(root, file), link)), [])
-    })
-
-    const excerpts = [...fs.readFileSync(path.join(root, file), "utf8").matchAll(/^```\w+ file=(\S+)\n([^]*?)^```/gm)]
-    for (const [, source = "", code = ""] of excerpts) {
-      it(`${file} shows the present code of ${source}`, () => {
-        assert.include(fs.readFileSync(path.join(root, source), "utf8"), code)
-      })
-    }
-
-    // a README can mention files that the reader creates. The pages of folders have a stricter test below
-    if (file.endsWith("README.md")) continue
-    it(`${file} names existing source files`, () => {
-      // The reader creates the file in a sentence such as "Save the test as `shop.test.ts`".
-      const names = [...text.matchAll(/(?<!\b[Ss]ave .*\sas\s)`([\w/.-]+\.ts)`/g)].map(([, name = ""]) => name)
-      assert.deepStrictEqual(names.filter((name) => !sources.some((source) => `/${source}`.endsWith(`/${name}`))), [])
+  for (const file of new Set([...guides, ...others])) {
+    it(`${file} refers only to files, headings, code and tests that exist`, () => {
+      assert.deepStrictEqual(deadLinks(file), [], "dead links")
+      assert.deepStrictEqual(outdatedExcerpts(file), [], "excerpts that differ from their files")
+      assert.deepStrictEqual(missingFiles(file), [], "missing files")
     })
   }
 })

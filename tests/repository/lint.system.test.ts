@@ -6,6 +6,7 @@ import * as fs from "node:fs"
 import * as os from "node:os"
 import * as path from "node:path"
 import { assert, describe, it } from "vitest"
+import { findInPackages } from "../support/layout.ts"
 import { root, runSync } from "../support/processes.ts"
 
 const globals = [
@@ -175,10 +176,13 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...imports("packages/testkit/src/VirtualTime.ts", "./Vitest.ts", "./TransportSuite.ts", "../test/x.ts"),
   // the packages form no cycle
   ...imports("packages/core/src/Gossip.ts", "@effect-gossip/lease"),
-  ...imports("add-ons/lease/src/Lease.ts", "@effect-gossip/testkit", "../../core/src/node/directory.ts"),
+  ...imports("add-ons/lease/src/Lease.ts", "@effect-gossip/testkit", "../../../packages/core/src/node/directory.ts"),
   ...imports("packages/node/src/NodeGossip.ts", "@effect-gossip/lease"),
   ...imports("packages/testkit/src/Simulation.ts", "@effect-gossip/lease"),
   ...imports("add-ons/lease/src/index.ts", "./LeaseNode.ts", "./LeaseTest.ts"),
+  // nothing outside of `add-ons` uses an add-on
+  ...imports("examples/demo/main.ts", "@effect-gossip/cluster", "../../add-ons/tests/servers/postgres.ts"),
+  ...imports("packages/core/test/files.system.test.ts", "@effect-gossip/lease/LeaseTest"),
   // an add-on uses no private file of the library
   ...imports(
     "add-ons/cluster/src/ClusterTest.ts",
@@ -349,7 +353,12 @@ const lint = (): ReadonlyArray<ReadonlyArray<string>> => {
       fs.mkdirSync(path.dirname(path.join(directory, name)), { recursive: true })
       fs.writeFileSync(path.join(directory, name), file.lines.join("\n"))
     }
-    const oxlint = runSync(path.join(root, "node_modules/.bin/oxlint"), ["--format=json", "packages", "examples"], {
+    const oxlint = runSync(path.join(root, "node_modules/.bin/oxlint"), [
+      "--format=json",
+      "packages",
+      "add-ons",
+      "examples"
+    ], {
       cwd: directory
     })
     const { diagnostics }: { diagnostics: ReadonlyArray<Diagnostic> } = JSON.parse(oxlint.stdout)
@@ -375,15 +384,20 @@ interface Diagnostic {
 
 describe("lint", () => {
   const reported = lint()
-  for (const [index, { code, file, rule }] of fixtures.entries()) {
-    it(`${rule === undefined ? "allows" : `${rule} reports`} ${code.replaceAll("\n", "; ")} in ${file}`, () => {
-      if (rule === undefined) assert.deepStrictEqual(reported[index], [])
-      else assert.include(reported[index] ?? [], rule)
+  const results = fixtures.map((fixture, index) => ({ ...fixture, reports: reported[index]! }))
+
+  for (const rule of new Set(fixtures.flatMap(({ rule }) => rule ?? []))) {
+    it(`${rule} reports each of its fixtures`, () => {
+      assert.deepStrictEqual(results.filter((result) => result.rule === rule && !result.reports.includes(rule)), [])
     })
   }
 
+  it("no rule reports the allowed code", () => {
+    assert.deepStrictEqual(results.filter(({ reports, rule }) => rule === undefined && reports.length > 0), [])
+  })
+
   it("no source file turns a rule for imports off", () => {
     const turnsOff = (file: string) => /lint-disable.*\bimports\//.test(fs.readFileSync(path.join(root, file), "utf8"))
-    assert.deepStrictEqual(fs.globSync("packages/*/src/**/*.ts", { cwd: root }).filter(turnsOff), [])
+    assert.deepStrictEqual(findInPackages("src/**/*.ts").filter(turnsOff), [])
   })
 })

@@ -1,6 +1,8 @@
 /** `pnpm add-ons bench promises`: measures the built package `@effect-gossip/promises`, and its adapter for socket.io. */
 import { Console, Effect } from "effect"
+import * as Path from "node:path"
 import * as Builds from "../../../lab/src/bench/builds.ts"
+import { bundleLibrary } from "../scripts/bundle.ts"
 import * as broadcasts from "./broadcasts.ts"
 import * as kill from "./kill.ts"
 import * as memory from "./memory.ts"
@@ -15,6 +17,9 @@ export interface Options extends broadcasts.Options {
 
 export const measure = Effect.fnUntraced(function*(options: Options) {
   const build = yield* Builds.ofWorkingTree
+  const installed = Path.join(build.folder, "node_modules/@effect-gossip/promises")
+  yield* Effect.promise(() => bundleLibrary(Path.join(installed, "dist")))
+  Builds.writeManifest(Path.join(import.meta.dirname, ".."), installed)
   const all = {
     broadcasts: broadcasts.measure(build, options),
     kill: kill.measure(build, options.kills),

@@ -1,6 +1,6 @@
 /**
  * Writes the JavaScript of `@effect-gossip/promises`, which contains Effect and our other packages. As a program, it is
- * the last step of `pnpm build`, because it needs the built page of the dashboard.
+ * a step of `pnpm build`, and needs the built page of the dashboard.
  *
  * The library is CommonJS only. Both `require` and `import` can load that, so a process has one copy of its state. For
  * the same reason, the subpaths share their files: `createAdapter` looks up its node in a table that `join` has filled.
@@ -13,9 +13,11 @@ import { root } from "../../../tests/support/processes.ts"
 
 const inPackages = (...path: ReadonlyArray<string>) => Path.join(root, "packages", ...path)
 
+const folder = Path.join(import.meta.dirname, "..")
+
 const readManifest = (folder: string) => JSON.parse(Fs.readFileSync(Path.join(folder, "package.json"), "utf8"))
 
-const manifest = readManifest(inPackages("promises"))
+const manifest = readManifest(folder)
 
 const input: InputOptions = {
   cwd: root,
@@ -71,7 +73,7 @@ export const bundleLibrary = async (to: string): Promise<RolldownOutput> => {
   const entries = Object.values<string>(manifest.exports).filter((file) => file.endsWith(".ts"))
   const library: InputOptions = {
     ...input,
-    input: Object.fromEntries(entries.map((file) => [Path.basename(file, ".ts"), inPackages("promises", file)])),
+    input: Object.fromEntries(entries.map((file) => [Path.basename(file, ".ts"), Path.join(folder, file)])),
     // Effect reads `import.meta.env`, which CommonJS lacks.
     transform: { ...input.transform, define: { "import.meta": "{}" } }
   }
@@ -128,7 +130,7 @@ const licencesOf = (bundles: ReadonlyArray<RolldownOutput>): ReadonlyArray<strin
 }
 
 if (import.meta.main) {
-  const dist = inPackages("promises/dist")
+  const dist = Path.join(folder, "dist")
   const page = Fs.readFileSync(inPackages("dashboard/dist/internal/page.js"), "utf8")
   const bundles = [await bundleLibrary(dist), await bundleCommand(dist, page)]
   // the module of the page begins with a comment that contains its licences

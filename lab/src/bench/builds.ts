@@ -13,25 +13,24 @@ import { createHash } from "node:crypto"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { build as bundle } from "rolldown"
-import { bundleLibrary } from "../../../add-ons/promises/scripts/bundle.ts"
-import { bundlePackage } from "../../../scripts/release/bundle.ts"
+import { bundlePackage, ownBundler } from "../../../scripts/release/bundle.ts"
+import { findInPackages, packageFolders } from "../../../tests/support/layout.ts"
 import { root, run } from "../../../tests/support/processes.ts"
 
 /** The commit that benchmarks call "before". Its topics have no order, and wait for a timer. */
 export const before = "fb4717dd"
-
-const packages = ["core", "lease", "transport-udp", "node", "cluster", "services", "promises"]
 
 /** Contains one folder for each build. You can delete it at any time. */
 const cache = Path.join(root, "build/bench")
 
 export type Build = Effect.Success<ReturnType<typeof install>>
 
-const bundler = [
-  "scripts/release/bundle.ts",
-  "scripts/release/pureDeclarations.ts",
-  "add-ons/promises/scripts/bundle.ts"
-]
+const bundler = ["scripts/release/bundle.ts", "scripts/release/pureDeclarations.ts"]
+
+/** The names of the packages of a build. A benchmark of a package with its own bundler adds that package itself. */
+const packages = packageFolders
+  .filter((folder) => !Fs.existsSync(Path.join(root, folder, ownBundler)))
+  .map((folder) => Path.basename(folder))
 
 /** Writes one file for each module, as the commits without the bundler have published them. */
 const transpile = (folder: string, to: string) =>
@@ -41,23 +40,25 @@ const transpile = (folder: string, to: string) =>
     ...Fs.globSync("src/**/*.ts", { cwd: folder }).map((file) => Path.join(folder, file))
   ])
 
+/** Writes the published `package.json` of the package in the folder `source` into the folder `to`. */
+export const writeManifest = (source: string, to: string): void => {
+  const { publishConfig, ...manifest } = JSON.parse(Fs.readFileSync(Path.join(source, "package.json"), "utf8"))
+  Fs.writeFileSync(Path.join(to, "package.json"), JSON.stringify({ ...manifest, ...publishConfig }))
+}
+
 /** Writes the published JavaScript and the `package.json` of each package in the repository `from`. */
 const compile = Effect.fnUntraced(function*(from: string, to: string) {
   const fs = yield* FileSystem.FileSystem
   const isBundled = yield* fs.exists(Path.join(from, bundler[0]!))
   for (const name of packages) {
-    const source = Path.join(from, "packages", name)
-    if (!(yield* fs.exists(source))) continue
+    // older commits have the add-ons in `packages`, or lack a package
+    const [source] = Fs.globSync(`{packages,add-ons}/${name}/src`, { cwd: from }).map((src) =>
+      Path.join(from, src, "..")
+    )
+    if (source === undefined) continue
     const dist = Path.join(to, name, "dist")
-    if (name === "promises") {
-      // this bundle contains its dependencies, and they are installed only in the working tree
-      if (from !== root) continue
-      yield* Effect.promise(() => bundleLibrary(dist))
-    } else {
-      yield* isBundled ? Effect.promise(() => bundlePackage(source, dist)) : transpile(source, dist)
-    }
-    const { publishConfig, ...manifest } = JSON.parse(yield* fs.readFileString(Path.join(source, "package.json")))
-    yield* fs.writeFileString(Path.join(to, name, "package.json"), JSON.stringify({ ...manifest, ...publishConfig }))
+    yield* isBundled ? Effect.promise(() => bundlePackage(source, dist)) : transpile(source, dist)
+    writeManifest(source, Path.join(to, name))
   }
 })
 
@@ -81,7 +82,7 @@ const install = Effect.fnUntraced(function*(compiled: string) {
   const folder = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-bench-" })
   const modules = Path.join(folder, "node_modules")
   yield* fs.copy(compiled, Path.join(modules, "@effect-gossip"))
-  for (const owner of ["lab", "packages/core", "add-ons/promises", "."]) {
+  for (const owner of [".", "add-ons", ...packageFolders]) {
     const cwd = Path.join(root, owner, "node_modules")
     for (const name of Fs.globSync(["[a-z]*", "@*/*"], { cwd })) {
       const link = Path.join(modules, name)
@@ -109,10 +110,7 @@ const install = Effect.fnUntraced(function*(compiled: string) {
 export const ofWorkingTree = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
   const hash = createHash("sha256")
-  // the bundle of `promises` also contains `testkit` and Effect
-  const sources = [...packages, "testkit"].map((name) => `packages/${name}/src/**/*.ts`)
-  const inputs = [...sources, "packages/*/package.json", "pnpm-lock.yaml"]
-  for (const file of Fs.globSync([...inputs, ...bundler], { cwd: root }).toSorted()) {
+  for (const file of [...findInPackages("{package.json,src/**/*.ts}"), "pnpm-lock.yaml", ...bundler]) {
     hash.update(file).update(Fs.readFileSync(Path.join(root, file)))
   }
   const key = `tree-${hash.digest("hex").slice(0, 16)}`
@@ -122,7 +120,7 @@ export const ofWorkingTree = Effect.gen(function*() {
   return yield* install(yield* cached(key, Effect.succeed(root)))
 })
 
-/** Builds and installs the packages of a commit, except `promises`. */
+/** Builds and installs the packages of a commit. */
 export const ofCommit = Effect.fnUntraced(function*(revision: string) {
   const fs = yield* FileSystem.FileSystem
   const commit = (yield* run("git", ["rev-parse", "--verify", `${revision}^{commit}`])).trim()

@@ -3,24 +3,11 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import { FetchHttpClient } from "effect/http"
-import { kinds, payloads } from "../../../add-ons/cluster/bench/calls/cases.ts"
-import * as calls from "../../../add-ons/cluster/bench/calls/measure.ts"
-import * as deploys from "../../../add-ons/cluster/bench/deploys/measure.ts"
-import { names as deployRows } from "../../../add-ons/cluster/bench/deploys/rows.ts"
-import { setups } from "../../../add-ons/cluster/bench/deploys/setups.ts"
-import { kinds as databases } from "../../../add-ons/cluster/bench/durable/databases.ts"
-import * as manyIds from "../../../add-ons/cluster/bench/durable/manyIds.ts"
-import * as durable from "../../../add-ons/cluster/bench/durable/measure.ts"
-import * as watch from "../../../add-ons/cluster/bench/watch/measure.ts"
-import * as soak from "../../../add-ons/examples/chat/bench/measure.ts"
-import * as promises from "../../../add-ons/promises/bench/measure.ts"
-import * as limiting from "../../../add-ons/services/bench/limiter.ts"
-import * as services from "../../../add-ons/services/bench/measure.ts"
 import { run } from "../../../tests/support/processes.ts"
-import { int, json, plot, write } from "../flags/commonFlags.ts"
+import { int, json, oneOrAll, plot, write } from "../flags/commonFlags.ts"
 import * as broadcast from "./broadcast.ts"
-import * as costs from "./costs/measure.ts"
+import { costsCommand } from "./costs/command.ts"
+import { experiments } from "./costs/experiments.ts"
 import * as crash from "./crash/measure.ts"
 import * as overload from "./overload/measure.ts"
 import * as replication from "./replication.ts"
@@ -43,14 +30,6 @@ const print = (title: string, figures: { readonly [name: string]: number | strin
     : Console.log(
       [title, ...Object.entries(figures).map(([name, value]) => `  ${name.padEnd(30)} ${value}`)].join("\n")
     )
-
-/** A flag that selects one of the values each time it is given. Without the flag, all values apply. */
-const oneOrAll = <const A extends string>(name: string, about: string, values: ReadonlyArray<A>) =>
-  Flag.Literals(name, values).pipe(
-    Flag.withDescription(about),
-    Flag.atLeast(0),
-    Flag.map((chosen) => chosen.length === 0 ? values : values.filter((value) => chosen.includes(value)))
-  )
 
 const simulation = Command.make(
   "sim",
@@ -186,47 +165,6 @@ const sizes = Command.make(
   })
 ).pipe(Command.withDescription("Memory, bytes and start-up time: about 3 minutes"))
 
-const soaking = Command.make(
-  "soak",
-  {
-    seconds: int("seconds", "Length of the run. In a shorter run, the buffers are still growing", 30, 86_400, 720),
-    json
-  },
-  Effect.fn(function*({ json, seconds }) {
-    const figures = yield* soak.measure(seconds)
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(Command.withDescription("The chat on three processes, under load and through six deploys: 12 minutes"))
-
-const costing = Command.make(
-  "costs",
-  {
-    against: Flag.String("against").pipe(
-      Flag.withDescription("The commit to compare with. Each row has its own default"),
-      Flag.optional
-    ),
-    only: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", costs.names),
-    rounds: int("rounds", "How often each row is measured. With 0, each row has its own number", 0, 100, 0),
-    keys: int("keys", "Keys of a map. The rate of writes is measured with at most 200,000", 100, 1_000_000, 1_000_000),
-    json
-  },
-  Effect.fn(function*({ against, json, keys, only, rounds }) {
-    const options = { only, keys, against: Option.getOrUndefined(against), rounds: rounds || undefined }
-    const figures = yield* costs.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(
-  Command.withDescription(`Compares the costs of the built packages with a reference, usually another commit.
-
-  Each round measures the reference and the working tree once, in new processes. A row
-  holds if the geometric mean of the ratios is within its bound. No round is dropped, and
-  there is no allowance for noise: with a bound of 1, equal code holds in half of the runs.
-
-  If only some rounds are within the bound, the row says "within noise" and "roundsAgree"
-  is false. Repeat such a row with more rounds.`),
-  Command.withShortDescription("CPU time and memory, compared with another commit: about 20 minutes")
-)
-
 const sealed = Command.make(
   "sealing",
   { json },
@@ -244,86 +182,6 @@ const zoning = Command.make(
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(Command.withDescription("The bytes between simulated zones, with and without the option `zone`: about a minute"))
-
-const calling = Command.make(
-  "calls",
-  {
-    kinds: oneOrAll("kind", "Measure only this kind of call", kinds),
-    payloads: oneOrAll("payload", "Measure only this payload. A stream has 100 elements of 100 bytes", payloads),
-    callers: oneOrAll("callers", "Measure only this number of concurrent callers", ["1", "64"]),
-    turns: int("turns", "Turns of each set-up in each case", 1, 100, 7),
-    millis: int("millis", "Milliseconds of a turn", 1, 30_000, 350),
-    json
-  },
-  Effect.fn(function*({ callers, json, kinds, millis, payloads, turns }) {
-    const cases = kinds.flatMap((kind) =>
-      payloads.flatMap((payload) => callers.map((count) => ({ kind, payload, callers: Number(count) })))
-    )
-    const figures = yield* calls.measure({ cases, millis, turns })
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(
-  Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 4 minutes")
-)
-
-const deploying = Command.make(
-  "deploys",
-  {
-    rows: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", deployRows),
-    setups: oneOrAll(
-      "setup",
-      "Measure only this set-up, or repeat the flag. `leases` has a lease store, and `plain` has no gossip",
-      setups
-    ),
-    json
-  },
-  Effect.fn(function*({ json, rows, setups }) {
-    const figures = yield* deploys.measure(rows, setups)
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(Command.withDescription("How long entities stall in deploys and faults: about 15 minutes, with PostgreSQL"))
-
-const persisting = Command.make(
-  "durable",
-  {
-    parts: oneOrAll("only", "Measure this part alone", durable.parts),
-    databases: oneOrAll("database", "Measure this database alone", databases),
-    rounds: int("rounds", "Rounds of each case of `updates`", 1, 100, 9),
-    millis: int("millis", "Milliseconds of a turn in such a round", 1, 10_000, 250),
-    json
-  },
-  Effect.fn(function*({ json, ...options }) {
-    const figures = yield* durable.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(
-  Command.withDescription(
-    "Durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
-  )
-)
-
-const importing = Command.make(
-  "import",
-  {
-    ids: int("ids", "Number of new ids", 12, 10_000_000, 200_000),
-    callers: int("callers", "Concurrent calls of each process", 1, 10_000, 64),
-    json
-  },
-  Effect.fn(function*({ json, ...options }) {
-    const figures = yield* manyIds.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(Command.withDescription("Three runners call many new durable entities: some minutes, with PostgreSQL"))
-
-const watching = Command.make(
-  "watch",
-  { saves: int("saves", "How often the program is saved", 1, 100, 5), json },
-  Effect.fn(function*({ json, saves }) {
-    const figures = yield* watch.measure(saves)
-    const line = `${figures.holds ? "✓" : "✗"} ${figures.millis.join(", ")} ms (at most ${figures.targetMillis})`
-    yield* Console.log(json ? JSON.stringify(figures) : line)
-  })
-).pipe(Command.withDescription("How soon entities answer after a save under `node --watch`: about 15 seconds"))
 
 const crashing = Command.make(
   "crash",
@@ -363,48 +221,11 @@ const overloading = Command.make(
   Command.withShortDescription("A cold start and a deploy of processes that share one core: about 6 minutes")
 )
 
-const serving = Command.make(
-  "services",
-  {
-    only: Flag.Literals("only", ["application", "limiter"]).pipe(
-      Flag.withDescription("Runs only this part"),
-      Flag.optional
-    ),
-    json
-  },
-  Effect.fn(function*({ json, only }) {
-    const application = Option.contains(only, "limiter") ? undefined : yield* services.measure
-    const limiter = Option.contains(only, "application") ? undefined : yield* limiting.measure
-    const figures = { ...application, limiter, holds: application?.holds !== false && limiter?.holds !== false }
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(
-  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"),
-  Command.provide(FetchHttpClient.layer)
-)
-
-const promising = Command.make(
-  "promises",
-  {
-    only: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", promises.rows),
-    rounds: int("rounds", "Rounds of broadcasts. Each adapter has one turn in a round", 1, 100, 13),
-    millis: int("millis", "Milliseconds of such a turn", 1, 30_000, 2000),
-    kills: int("kills", "How often a server is killed, each time in a new cluster", 1, 100, 3),
-    idleSeconds: int("idle-seconds", "Seconds for which a process idles before its memory is read", 0, 3600, 20),
-    json
-  },
-  Effect.fn(function*({ json, ...options }) {
-    const figures = yield* promises.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
-  })
-).pipe(Command.withDescription("The package for promises and its socket.io adapter: 2 minutes, with redis-server"))
-
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what effect-gossip costs on this machine"),
   Command.withSubcommands([
-    costing,
+    costsCommand(experiments, "about 15 minutes"),
     sizes,
-    soaking,
     sealed,
     simulation,
     spreading,
@@ -412,15 +233,8 @@ const bench = Command.make("bench").pipe(
     publishing,
     zoning,
     replicating,
-    calling,
-    deploying,
-    persisting,
-    importing,
-    watching,
     crashing,
-    overloading,
-    serving,
-    promising
+    overloading
   ])
 )
 

@@ -32,3 +32,11 @@ export const write = (file: Option.Option<string>, svg: Effect.Effect<string>) =
   Option.isNone(file)
     ? Effect.void
     : Effect.flatMap(svg, (text) => FileSystem.FileSystem.use((fs) => fs.writeFileString(file.value, text)))
+
+/** A flag that selects one of the values each time it is given. Without the flag, all values apply. */
+export const oneOrAll = <const A extends string>(name: string, about: string, values: ReadonlyArray<A>) =>
+  Flag.Literals(name, values).pipe(
+    Flag.withDescription(about),
+    Flag.atLeast(0),
+    Flag.map((chosen) => chosen.length === 0 ? values : values.filter((value) => chosen.includes(value)))
+  )

@@ -1,17 +1,11 @@
 import { assert, describe, it } from "@effect/vitest"
-import type * as Effect from "effect/Effect"
 import * as path from "node:path"
-import type * as calls from "../../../add-ons/cluster/bench/calls/measure.ts"
 import { isInstalled, runSync } from "../../../tests/support/processes.ts"
-
-type CallFigures = Effect.Success<ReturnType<typeof calls.measure>>
 
 const bench = (...args: ReadonlyArray<string>) =>
   runSync(process.execPath, [path.join(import.meta.dirname, "../../src/bench/main.ts"), ...args])
 
 const isClone = isInstalled("git") && runSync("git", ["rev-parse", "HEAD"]).status === 0
-
-const hasRedis = isInstalled("redis-server") || process.env["CI"] !== undefined
 
 describe("pnpm bench", () => {
   it("broadcast prints one JSON object on the last line, and every message reaches all nodes", () => {
@@ -48,32 +42,6 @@ describe("pnpm bench", () => {
     assert.deepStrictEqual([row.against, row.ratios.length], ["HEAD", 2])
     assert.isAbove(Math.min(row.reference, row.now), 0)
   })
-
-  it("calls prints the geometric means of its cases on the last line", () => {
-    const args = ["--payload", "stream", "--callers", "1", "--turns", "1", "--millis", "50", "--json"]
-    const { status, stderr, stdout } = bench("calls", ...args)
-    assert.strictEqual(status, 0, stderr)
-    const { cases, holds, plain, sealed, tls } = JSON.parse(stdout.trim().split("\n").at(-1)!) as CallFigures
-    assert.deepStrictEqual(cases.map(({ kind }) => kind), ["rpc", "entity"])
-    const [rpc, entity] = cases.map((figures) => figures.plain.callsPerSecond / figures.sockets.callsPerSecond)
-    assert.closeTo(plain, Math.sqrt(rpc! * entity!), 0.01)
-    assert.strictEqual(holds, plain >= 0.8 && sealed >= 0.5 && tls >= 0.6)
-  }, 120_000)
-
-  // The benchmark holds the targets. This test is too short for them, so it checks only that nothing is missing.
-  it.runIf(hasRedis)("promises prints its three rows on the last line, and loses no broadcast or answer", () => {
-    const args = ["--rounds", "1", "--millis", "100", "--kills", "1", "--idle-seconds", "0", "--json"]
-    const { status, stderr, stdout } = bench("promises", ...args)
-    assert.strictEqual(status, 0, stdout + stderr)
-    const { broadcasts, holds, kill, memory } = JSON.parse(stdout.trim().split("\n").at(-1)!)
-    for (const { lost, misordered, perSecond } of [broadcasts.gossip, broadcasts.redis]) {
-      assert.deepStrictEqual({ lost, misordered }, { lost: 0, misordered: 0 })
-      assert.isAbove(perSecond, 0)
-    }
-    assert.deepStrictEqual([kill.millis.length, kill.incomplete], [1, 0])
-    assert.isAbove(Math.min(memory.effectMb, memory.promisesMb), 0)
-    assert.strictEqual(holds, broadcasts.holds && kill.holds && memory.holds)
-  }, 300_000)
 
   it("explains what is wrong with invalid arguments", () => {
     const { status, stderr, stdout } = bench("broadcast", "--strategy", "shouting")

@@ -7,8 +7,13 @@ import { freePort } from "../../../../tests/support/servers/freePort.ts"
 import type { Build } from "../builds.ts"
 import * as Experiment from "./experiment.ts"
 
-/** `seeds` has seeds and a key. Each further set-up adds one thing: local discovery, `GossipCluster`, a durable entity. */
-export type Setup = "seeds" | "local" | "cluster" | "durable"
+export interface Setup {
+  /** The program gets this name in the variable `SETUP`. `seeds` has seeds and a key, and all others have local discovery. */
+  readonly name: string
+  readonly title: string
+  /** The path of the program, which runs `idleAfter`. */
+  readonly program: string
+}
 
 /** The time since the start of a process and its CPU time, in milliseconds, and its resident memory, in MB. */
 export interface Usage {
@@ -25,18 +30,18 @@ const measuring = "20 seconds"
 
 /** Returns the means of the processes: CPU time in ms per second, and memory in MB. */
 const measure = Effect.fnUntraced(function*(build: Build, setup: Setup) {
-  const program = yield* build.program(Path.join(import.meta.dirname, "idleProcess.ts"))
+  const program = yield* build.program(setup.program)
   const folder = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped({ prefix: "idle-" })
   const port = String(yield* freePort)
   const seeds = { GOSSIP_SEEDS: `127.0.0.1:${port}`, GOSSIP_KEYS: randomBytes(32).toString("base64") }
   const workers = yield* Effect.all(
     Array.makeBy(processes, (index) =>
       startWorker<object, Usage>(program, {
-        SETUP: setup,
+        SETUP: setup.name,
         ROLE: "process",
         PROCESSES: String(processes),
         GOSSIP_LOCAL_DIRECTORY: folder,
-        ...setup === "seeds" && { ...seeds, GOSSIP_HOST: "127.0.0.1", GOSSIP_PORT: index === 0 ? port : "0" }
+        ...setup.name === "seeds" && { ...seeds, GOSSIP_HOST: "127.0.0.1", GOSSIP_PORT: index === 0 ? port : "0" }
       })),
     { concurrency: "unbounded" }
   )
@@ -50,19 +55,20 @@ const measure = Effect.fnUntraced(function*(build: Build, setup: Setup) {
   }
 })
 
-const experiment = (setup: Setup, title: string, cpu: Pick<Experiment.Row, "atMost" | "reference"> = {}) => {
-  const name = `idle${setup[0]!.toUpperCase()}${setup.slice(1)}`
-  const { atMost: _, ...memory } = cpu
+/** Compares a set-up with the set-up `against`, or otherwise with itself in another commit. `atMost` bounds the CPU time. */
+export const idleExperiment = (setup: Setup, { against, ...bound }: { against?: Setup; atMost?: number } = {}) => {
+  const name = `idle${setup.name[0]!.toUpperCase()}${setup.name.slice(1)}`
+  const { title } = setup
+  const reference = against && { reference: against.title }
   return Experiment.make({
     rows: {
-      [`${name}Cpu`]: { title: `idle process, ${title}, CPU`, unit: "ms/s", ...cpu },
-      [`${name}Memory`]: { title: `idle process, ${title}, memory`, unit: "MB", ...memory }
+      [`${name}Cpu`]: { title: `idle process, ${title}, CPU`, unit: "ms/s", ...reference, ...bound },
+      [`${name}Memory`]: { title: `idle process, ${title}, memory`, unit: "MB", ...reference }
     },
     rounds: 1,
     measure: Effect.fnUntraced(function*({ inBoth, inTurn, now: build }) {
-      // the older commit has no durable entities
-      const { now, reference } = yield* setup === "durable"
-        ? inTurn({ reference: measure(build, "cluster"), now: measure(build, setup) })
+      const { now, reference } = yield* against !== undefined
+        ? inTurn({ reference: measure(build, against), now: measure(build, setup) })
         : inBoth((build) => measure(build, setup))
       return {
         [`${name}Cpu`]: { reference: reference.cpu, now: now.cpu },
@@ -72,9 +78,9 @@ const experiment = (setup: Setup, title: string, cpu: Pick<Experiment.Row, "atMo
   })
 }
 
+const program = Path.join(import.meta.dirname, "idleProcess.ts")
+
 export const idle = [
-  experiment("seeds", "seeds and key"),
-  experiment("local", "local discovery"),
-  experiment("cluster", "GossipCluster", { atMost: 1 }),
-  experiment("durable", "durable entity", { reference: "GossipCluster" })
+  idleExperiment({ name: "seeds", title: "seeds and key", program }),
+  idleExperiment({ name: "local", title: "local discovery", program })
 ]

@@ -1,10 +1,7 @@
 /** `pnpm bench costs`: compares the costs of the built packages with a reference that is measured in the same run. */
 import { Cache, Console, Effect, Scope } from "effect"
 import * as Builds from "../builds.ts"
-import type { Pair, Round, Row } from "./experiment.ts"
-import { experiments } from "./experiments.ts"
-
-export const names = experiments.flatMap(({ rows }) => Object.keys(rows))
+import type { Experiment, Pair, Round, Row } from "./experiment.ts"
 
 const geometricMean = (values: ReadonlyArray<number>): number =>
   Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length)
@@ -49,7 +46,7 @@ export interface Options {
 }
 
 /** Measures the rows, and prints one line for each. */
-export const measure = Effect.fnUntraced(function*(options: Options) {
+export const measure = Effect.fnUntraced(function*(experiments: ReadonlyArray<Experiment>, options: Options) {
   const scope = yield* Effect.scope
   const now = yield* Builds.ofWorkingTree
   const commits = yield* Cache.make({

@@ -1,0 +1,167 @@
+/** `pnpm add-ons bench`: measures the figures that the guides of the add-ons quote, on this machine. */
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { Console, Effect, Option } from "effect"
+import { Command, Flag } from "effect/cli"
+import { FetchHttpClient } from "effect/http"
+import { costsCommand } from "../lab/src/bench/costs/command.ts"
+import { int, json, oneOrAll } from "../lab/src/flags/commonFlags.ts"
+import { kinds, payloads } from "./cluster/bench/calls/cases.ts"
+import * as calls from "./cluster/bench/calls/measure.ts"
+import * as deploys from "./cluster/bench/deploys/measure.ts"
+import { names as deployRows } from "./cluster/bench/deploys/rows.ts"
+import { setups } from "./cluster/bench/deploys/setups.ts"
+import { kinds as databases } from "./cluster/bench/durable/databases.ts"
+import * as manyIds from "./cluster/bench/durable/manyIds.ts"
+import * as durable from "./cluster/bench/durable/measure.ts"
+import { idle } from "./cluster/bench/idle/experiments.ts"
+import * as watch from "./cluster/bench/watch/measure.ts"
+import * as soak from "./examples/chat/bench/measure.ts"
+import * as promises from "./promises/bench/measure.ts"
+import * as limiting from "./services/bench/limiter.ts"
+import * as services from "./services/bench/measure.ts"
+
+const calling = Command.make(
+  "calls",
+  {
+    kinds: oneOrAll("kind", "Measure only this kind of call", kinds),
+    payloads: oneOrAll("payload", "Measure only this payload. A stream has 100 elements of 100 bytes", payloads),
+    callers: oneOrAll("callers", "Measure only this number of concurrent callers", ["1", "64"]),
+    turns: int("turns", "Turns of each set-up in each case", 1, 100, 7),
+    millis: int("millis", "Milliseconds of a turn", 1, 30_000, 350),
+    json
+  },
+  Effect.fn(function*({ callers, json, kinds, millis, payloads, turns }) {
+    const cases = kinds.flatMap((kind) =>
+      payloads.flatMap((payload) => callers.map((count) => ({ kind, payload, callers: Number(count) })))
+    )
+    const figures = yield* calls.measure({ cases, millis, turns })
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 4 minutes")
+)
+
+const deploying = Command.make(
+  "deploys",
+  {
+    rows: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", deployRows),
+    setups: oneOrAll(
+      "setup",
+      "Measure only this set-up, or repeat the flag. `leases` has a lease store, and `plain` has no gossip",
+      setups
+    ),
+    json
+  },
+  Effect.fn(function*({ json, rows, setups }) {
+    const figures = yield* deploys.measure(rows, setups)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("How long entities stall in deploys and faults: about 15 minutes, with PostgreSQL"))
+
+const persisting = Command.make(
+  "durable",
+  {
+    parts: oneOrAll("only", "Measure this part alone", durable.parts),
+    databases: oneOrAll("database", "Measure this database alone", databases),
+    rounds: int("rounds", "Rounds of each case of `updates`", 1, 100, 9),
+    millis: int("millis", "Milliseconds of a turn in such a round", 1, 10_000, 250),
+    json
+  },
+  Effect.fn(function*({ json, ...options }) {
+    const figures = yield* durable.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription(
+    "Durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
+  )
+)
+
+const importing = Command.make(
+  "import",
+  {
+    ids: int("ids", "Number of new ids", 12, 10_000_000, 200_000),
+    callers: int("callers", "Concurrent calls of each process", 1, 10_000, 64),
+    json
+  },
+  Effect.fn(function*({ json, ...options }) {
+    const figures = yield* manyIds.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("Three runners call many new durable entities: some minutes, with PostgreSQL"))
+
+const watching = Command.make(
+  "watch",
+  { saves: int("saves", "How often the program is saved", 1, 100, 5), json },
+  Effect.fn(function*({ json, saves }) {
+    const figures = yield* watch.measure(saves)
+    const line = `${figures.holds ? "✓" : "✗"} ${figures.millis.join(", ")} ms (at most ${figures.targetMillis})`
+    yield* Console.log(json ? JSON.stringify(figures) : line)
+  })
+).pipe(Command.withDescription("How soon entities answer after a save under `node --watch`: about 15 seconds"))
+
+const serving = Command.make(
+  "services",
+  {
+    only: Flag.Literals("only", ["application", "limiter"]).pipe(
+      Flag.withDescription("Runs only this part"),
+      Flag.optional
+    ),
+    json
+  },
+  Effect.fn(function*({ json, only }) {
+    const application = Option.contains(only, "limiter") ? undefined : yield* services.measure
+    const limiter = Option.contains(only, "application") ? undefined : yield* limiting.measure
+    const figures = { ...application, limiter, holds: application?.holds !== false && limiter?.holds !== false }
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"),
+  Command.provide(FetchHttpClient.layer)
+)
+
+const promising = Command.make(
+  "promises",
+  {
+    only: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", promises.rows),
+    rounds: int("rounds", "Rounds of broadcasts. Each adapter has one turn in a round", 1, 100, 13),
+    millis: int("millis", "Milliseconds of such a turn", 1, 30_000, 2000),
+    kills: int("kills", "How often a server is killed, each time in a new cluster", 1, 100, 3),
+    idleSeconds: int("idle-seconds", "Seconds for which a process idles before its memory is read", 0, 3600, 20),
+    json
+  },
+  Effect.fn(function*({ json, ...options }) {
+    const figures = yield* promises.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("The package for promises and its socket.io adapter: 2 minutes, with redis-server"))
+
+const soaking = Command.make(
+  "soak",
+  {
+    seconds: int("seconds", "Length of the run. In a shorter run, the buffers are still growing", 30, 86_400, 720),
+    json
+  },
+  Effect.fn(function*({ json, seconds }) {
+    const figures = yield* soak.measure(seconds)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("The chat on three processes, under load and through six deploys: 12 minutes"))
+
+const bench = Command.make("bench").pipe(
+  Command.withDescription("Measures what the add-ons cost on this machine"),
+  Command.withSubcommands([
+    costsCommand(idle, "about 5 minutes"),
+    calling,
+    deploying,
+    persisting,
+    importing,
+    watching,
+    serving,
+    promising,
+    soaking
+  ])
+)
+
+Command.run(bench, { version: "0.1.0" }).pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

@@ -1,0 +1,111 @@
+/** The steps that the consumer tests of the library and of the add-ons have in common. */
+import { Clock, Console, Effect, FileSystem } from "effect"
+import * as Assert from "node:assert/strict"
+import * as Path from "node:path"
+import { release } from "../../scripts/release/packages.ts"
+import { fromTool } from "../../scripts/tools/fromTool.ts"
+import { read } from "../support/layout.ts"
+import { root, run } from "../support/processes.ts"
+import * as Command from "./command.ts"
+import * as Install from "./install.ts"
+import { parseReadme, type Readme } from "./readmes.ts"
+import * as Typings from "./typings.ts"
+
+export const tool = (file: string) => fromTool("consumer", file)
+
+export const shell = (cwd: string, command: string) => run("sh", ["-ec", command], { cwd })
+
+/** Runs an effect and, if it succeeds, prints how long it took. */
+export const step = <A, E, R>(title: string, effect: Effect.Effect<A, E, R>) =>
+  Effect.gen(function*() {
+    const start = yield* Clock.currentTimeMillis
+    const result = yield* effect
+    const end = yield* Clock.currentTimeMillis
+    yield* Console.log(`✓ ${title} (${((end - start) / 1000).toFixed(0)} s)`)
+    return result
+  })
+
+export const write = (folder: string, name: string, text: string) =>
+  FileSystem.FileSystem.use((fs) => fs.writeFileString(Path.join(folder, name), text))
+
+/** The folder of a user's project, which has copies of tarballs, and the arguments of the command that installs them. */
+export interface Project {
+  readonly folder: string
+  readonly packages: string
+}
+
+/**
+ * Packs the packages as the READMEs say, and creates projects outside of this repository. It then deletes the original
+ * tarballs, because the other machines of a user do not have them.
+ *
+ * @param commands for the name of each project, the number of the printed command that it follows
+ */
+export const createProjects = Effect.fnUntraced(
+  function*<Name extends string>(readmes: ReadonlyArray<Readme>, commands: Record<Name, number>) {
+    const fs = yield* FileSystem.FileSystem
+    const temporary = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-consumer-" })
+    const { pack } = parseReadme("README.md")
+    for (const readme of readmes) Assert.equal(readme.pack, pack, `${readme.path} must pack as README.md does`)
+    const output = yield* step(`ran ${pack.trim()}`, shell(root, pack))
+    const projects = {} as Record<Name, Project>
+    for (const [name, number] of Object.entries<number>(commands)) {
+      const { copy, packages } = Install.parse(output)[number - 1] ?? Assert.fail(`No command ${number} in:\n${output}`)
+      const folder = Path.join(temporary, name)
+      yield* fs.makeDirectory(folder)
+      yield* shell(folder, copy)
+      projects[name as Name] = { folder, packages }
+    }
+    yield* fs.remove(Path.join(root, "build/tarballs"), { recursive: true })
+    return projects
+  }
+)
+
+/** Checks the built packages of these READMEs as a release does. */
+export const checkRelease = Effect.fnUntraced(function*(readmes: ReadonlyArray<Readme>) {
+  const to = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped()
+  const names = readmes.map(({ path }) => JSON.parse(read(Path.join(Path.dirname(path), "package.json"))).name)
+  yield* step("checked the packages for a release", release({ to, names }))
+})
+
+/** Saves the programs of the READMEs in a project, and installs the packages with npm. */
+export const followReadmes = Effect.fnUntraced(
+  function*({ folder, packages }: Project, readmes: ReadonlyArray<Readme>) {
+    for (const { programs } of readmes) {
+      for (const [name, code] of programs) yield* write(folder, name, code)
+    }
+    const prepare = [...new Set(readmes.map((readme) => readme.prepare))].join("")
+    const title = `installed the project "${Path.basename(folder)}" as the READMEs say`
+    yield* step(title, shell(folder, `${prepare}${Install.managers.npm} ${packages}`))
+  }
+)
+
+/** Checks the files of the installed packages, and compiles and tests the programs of the project. */
+export const checkProject = Effect.fnUntraced(function*(project: string) {
+  const fs = yield* FileSystem.FileSystem
+  const installed = Path.join(project, "node_modules/@effect-gossip")
+  const packages = yield* fs.readDirectory(installed)
+  yield* step(
+    "found AGENTS.md in each package",
+    Effect.forEach(packages, (name) => fs.access(Path.join(installed, name, "AGENTS.md")))
+  )
+
+  yield* step("found no hidden member in the typings", Typings.checkHiddenMembers(installed))
+
+  const compilerOptions = { module: "nodenext", strict: true, noEmit: true, skipLibCheck: false }
+  yield* write(project, "tsconfig.json", JSON.stringify({ compilerOptions }))
+  yield* Effect.forEach([5, 6, 7], (version) => {
+    const tsc = tool(`typescript${version}/bin/tsc`)
+    return step(`checked the types with TypeScript ${version}`, run(process.execPath, [tsc], { cwd: project }))
+  }, { concurrency: 2, discard: true })
+
+  const vitest = Path.join(project, "node_modules/vitest/vitest.mjs")
+  yield* step("ran the tests of the READMEs", run(process.execPath, [vitest, "run"], { cwd: project }))
+})
+
+/** Installs the packages with pnpm, and runs a program in that project. */
+export const checkWithPnpm = Effect.fnUntraced(function*({ folder, packages }: Project, program: string) {
+  yield* write(folder, "package.json", JSON.stringify({ type: "module" }))
+  yield* write(folder, "main.ts", program)
+  yield* step("installed the packages with pnpm", shell(folder, `${Install.managers.pnpm} ${packages}`))
+  yield* step("ran a cluster in that project", Command.checkDev(folder, "main.ts"))
+})
