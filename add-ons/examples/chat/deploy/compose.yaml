@@ -1,4 +1,4 @@
-# The chat in three containers, which find each other through PostgreSQL, and keep their rooms there: see docs/deploying.md.
+# The chat in three containers, which find each other through PostgreSQL, and keep their rooms there: see add-ons/lease/docs/deploying.md.
 name: chat
 services:
   chat:

@@ -1,4 +1,4 @@
-# The chat in three pods, for Kubernetes 1.30 or later: see docs/deploying.md.
+# The chat in three pods, for Kubernetes 1.30 or later: see add-ons/lease/docs/deploying.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
