@@ -37,6 +37,8 @@ const isDead = (document: string, link: string): boolean => {
 /** The pages that explain a folder of sources. */
 const folderPages = findInPackages("src/**/README.md")
 
+const referencePages = guides.filter((file) => file.includes("docs/reference/"))
+
 const deadLinks = (file: string) =>
   Array.from(withoutCode(read(file)).matchAll(/(?:\]\(|\bsrc(?:set)?=")([^)"\s]+)/g), ([, link = ""]) => link)
     .filter((link) => link.startsWith(repository) || !/^\w+:/.test(link))
@@ -64,6 +66,21 @@ const missingFiles = (file: string) => {
     .filter((name) => !sources.some((source) => `/${source}`.endsWith(`/${name}`)))
 }
 
+/** Returns the links to tests whose text is not a title in the linked file. Other pages may describe a test freely. */
+const missingTests = (file: string) => {
+  if (!referencePages.includes(file) && !folderPages.includes(file)) return []
+  const exists = (title: string, link: string) => {
+    const target = path.posix.join(path.posix.dirname(file), link)
+    // The consumer tests are a program, and have no titles.
+    if (target.includes("tests/consumer/")) return title === "`pnpm test:consumer`"
+    // A suite, such as `reconciliation/suite.ts`, defines tests that several test files run.
+    return /(\.test|[sS]uite)\.ts$/.test(target) && read(target).includes(title)
+  }
+  return Array.from(read(file).matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g))
+    .filter(([, title = "", link = ""]) => !exists(title, link))
+    .map(([line]) => line)
+}
+
 describe("documents", () => {
   const others = findFiles("*.md", "{add-ons,examples,packages}/**/README.md", "packages/core/spec/*.md")
 
@@ -72,6 +89,7 @@ describe("documents", () => {
       assert.deepStrictEqual(deadLinks(file), [], "dead links")
       assert.deepStrictEqual(outdatedExcerpts(file), [], "excerpts that differ from their files")
       assert.deepStrictEqual(missingFiles(file), [], "missing files")
+      assert.deepStrictEqual(missingTests(file), [], "titles that no test has")
     })
   }
 })
@@ -107,27 +125,30 @@ describe("the pages of folders", () => {
 describe("the guarantees of the reference pages", () => {
   /** These pages describe tools and settings, or refer to the guarantees of the other pages. */
   const withoutGuarantees = ["configuration.md", "metrics.md", "problems.md", "promises.md", "testing.md"]
-  const folder = path.join(root, "docs/reference")
 
-  for (const page of fs.readdirSync(folder).toSorted()) {
-    const text = fs.readFileSync(path.join(folder, page), "utf8")
+  const itemsOf = (list: string) => list.split("\n- ").slice(1)
+
+  /** The name of a guarantee is its bold text, without links and without the full stop. */
+  const nameOf = (guarantee: string) => {
+    const [, bold = ""] = guarantee.split("**")
+    return bold.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, "$1").replaceAll(/\s+/g, " ").replace(/\.$/, "")
+  }
+
+  for (const page of referencePages) {
     // the section ends at the next heading of any level, so that exceptions can follow under their own headings
-    const section = /^## Guarantees\n([^]*?)^#/m.exec(`${text}#`)?.[1] ?? ""
-    if (section === "" && withoutGuarantees.includes(page)) continue
+    const section = /^## Guarantees\n([^]*?)^#/m.exec(`${read(page)}#`)?.[1] ?? ""
+    if (section === "" && withoutGuarantees.includes(path.basename(page))) continue
 
-    it(`${page} names a test for each guarantee`, () => {
-      const guarantees = section.split("\n- ").slice(1)
+    it(`${page} names a test for each guarantee, in a folded list`, () => {
+      // Without the empty lines, GitHub and the site would not render the Markdown inside the block.
+      const folded = /^<details>\n<summary>.+<\/summary>\n\n[^]*?\n\n<\/details>$/m.exec(section)?.[0] ?? ""
+      const visible = section.replace(folded, "")
+      assert.notInclude(visible, "- Test: [")
+
+      const guarantees = itemsOf(visible).map(nameOf)
+      const tested = itemsOf(folded).filter((item) => item.includes("- Test: [")).map((item) => item.split("\n")[0])
       assert.isNotEmpty(guarantees)
-      assert.deepStrictEqual(guarantees.filter((guarantee) => !guarantee.includes("- Test: [")), [])
-    })
-
-    it(`${page} names only tests that exist, by their titles`, () => {
-      // A suite, such as `entityStoreSuite.ts`, defines tests that several test files run.
-      const exists = (title: string, file: string) =>
-        /(\.test|Suite)\.ts$/.test(file) && fs.readFileSync(path.join(folder, file), "utf8").includes(title)
-      const tests = Array.from(text.matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g))
-      const missing = tests.filter(([, title = "", file = ""]) => !exists(title, file))
-      assert.deepStrictEqual(missing.map(([line]) => line), [])
+      assert.deepStrictEqual(tested, guarantees)
     })
   }
 })
