@@ -200,3 +200,11 @@ describe("docs/README.md", () => {
     assert.deepStrictEqual(guides.filter((file) => !index.includes(`](${file})`)), [])
   })
 })
+
+describe.runIf(hasAddOns)("add-ons/README.md", () => {
+  it("links to each guide and each example of the add-ons", () => {
+    const index = read("add-ons/README.md")
+    const pages = findFiles("add-ons/*/docs/**/*.md", "add-ons/examples/*/README.md")
+    assert.deepStrictEqual(pages.filter((page) => !index.includes(`](${path.posix.relative("add-ons", page)})`)), [])
+  })
+})
