@@ -1,4 +1,4 @@
-# Publishes the packages on npm. CONTRIBUTING.md has the steps of a release, and the settings that this workflow needs.
+# Publishes the packages on npm. docs/maintaining.md has the steps of a release, and the settings that this workflow needs.
 name: Release
 
 on:

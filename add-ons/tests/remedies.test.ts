@@ -12,6 +12,7 @@ describe("remedies of the add-ons", () => {
   testRemedies({
     folders: "{packages,add-ons}/*",
     table: tables.join("\n"),
+    alerts: read("docs/alerts.yaml"),
     minimumRows: 11,
     options: ownOptions,
     // `toLayer` is a method of an entity

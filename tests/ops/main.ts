@@ -9,7 +9,7 @@ import { Effect } from "effect"
 import { runFaults, runParts } from "./faults.ts"
 import { platforms } from "./networks.ts"
 
-runFaults({ program: `${import.meta.dirname}/application.ts`, lineInSplit: /member a at \S+ .*(dead|failed)/ }).pipe(
+runFaults({ program: `${import.meta.dirname}/application.ts`, lineInSplit: /member a at \S+ died/ }).pipe(
   Effect.andThen(runParts({ platforms })),
   Effect.provide(NodeServices.layer),
   NodeRuntime.runMain

@@ -75,7 +75,8 @@ it("exports.txt lists all exports. If a change is intended, run `pnpm test expor
 
 it("each module is either stable according to the changelog, or has the tag `@stability unstable`", () => {
   const [, table = ""] = /\| the centre +\|([^]*?)\n\n/.exec(read("CHANGELOG.md")) ?? []
-  const promised = Array.from(table.matchAll(/`(\w+)`/g), ([, name]) => name)
+  const rows = hasAddOns ? table : table.replace(/^\| leases .*$/m, "")
+  const promised = Array.from(rows.matchAll(/`(\w+)`/g), ([, name]) => name)
   const firstComment = (file: string) => read(file).split("*/")[0]!
   const untagged = entries
     .filter(({ file }) => !file.endsWith("/index.ts") && !firstComment(file).includes("@stability unstable"))

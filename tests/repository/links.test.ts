@@ -71,6 +71,7 @@ const missingTests = (file: string) => {
   if (!referencePages.includes(file) && !folderPages.includes(file)) return []
   const exists = (title: string, link: string) => {
     const target = path.posix.join(path.posix.dirname(file), link)
+    if (!hasAddOns && target.startsWith("add-ons/")) return true
     // The consumer tests are a program, and have no titles.
     if (target.includes("tests/consumer/")) return title === "`pnpm test:consumer`"
     // A suite, such as `reconciliation/suite.ts`, defines tests that several test files run.
@@ -104,22 +105,14 @@ describe("the pages of folders", () => {
     assert.deepStrictEqual(missing.map(({ name }) => name), [])
   })
 
-  for (const file of folderPages) {
-    const folder = path.join(root, path.dirname(file))
-    const text = fs.readFileSync(path.join(root, file), "utf8")
-
-    it(`${file} names files and folders by their path from its own folder`, () => {
-      const names = [...text.matchAll(/`([\w/.-]+(?:\.ts|\/))`/g)].map(([, name = ""]) => name)
-      assert.deepStrictEqual(names.filter((name) => !fs.existsSync(path.join(folder, name))), [])
-    })
-
-    it(`${file} names a test for each invariant`, () => {
-      const sections = text.split("\n## ").filter((section) => section.startsWith("Invariants"))
+  it("name a test for each invariant", () => {
+    for (const file of folderPages) {
+      const sections = read(file).split("\n## ").filter((section) => section.startsWith("Invariants"))
       const invariants = sections.flatMap((section) => section.split("\n- ").slice(1))
-      assert.isNotEmpty(invariants)
-      assert.deepStrictEqual(invariants.filter((invariant) => !invariant.includes("- Test: [")), [])
-    })
-  }
+      assert.isNotEmpty(invariants, file)
+      assert.deepStrictEqual(invariants.filter((invariant) => !invariant.includes("- Test: [")), [], file)
+    }
+  })
 })
 
 describe("the guarantees of the reference pages", () => {

@@ -2,6 +2,9 @@ import { describe } from "vitest"
 import { read } from "../support/layout.ts"
 import { testRemedies } from "./remedies.ts"
 
+// The add-ons check the alert about leases, because its remedy names their variable.
+const alerts = read("docs/alerts.yaml").replace(/- alert: GossipLeasesLost[^]*?\n\n/, "")
+
 describe("remedies", () => {
-  testRemedies({ folders: "packages/*", table: read("docs/reference/problems.md"), minimumRows: 30 })
+  testRemedies({ folders: "packages/*", table: read("docs/reference/problems.md"), alerts, minimumRows: 30 })
 })

@@ -62,6 +62,8 @@ interface Subject {
   readonly folders: string
   /** The text that has the table of their problems. */
   readonly table: string
+  /** The rules for Prometheus that apply to these packages. */
+  readonly alerts: string
   readonly minimumRows: number
   /** The options of a node, the names and the owned names that these packages add to those of the library. */
   readonly options?: ReadonlyArray<string>
@@ -70,7 +72,9 @@ interface Subject {
 }
 
 /** Defines the tests for the remedies of some packages. */
-export const testRemedies = ({ folders, minimumRows, names = [], options = [], owned = {}, table }: Subject) => {
+export const testRemedies = (
+  { alerts, folders, minimumRows, names = [], options = [], owned = {}, table }: Subject
+) => {
   const sources = sourcesIn(folders)
   const knownVariables = [...nodeVariables, ...options.map((option) => Variables.nameOf(option))]
   const reachable = new Set([...namesOfLibrary, ...knownVariables, ...options, ...names])
@@ -109,7 +113,7 @@ export const testRemedies = ({ folders, minimumRows, names = [], options = [], o
   })
 
   it("the alerts name only what a user can reach", () => {
-    const remedies = matches(read("docs/alerts.yaml"), /remedy: ([^]*?)(?:\n\n|$)/g)
+    const remedies = matches(alerts, /remedy: ([^]*?)(?:\n\n|$)/g)
     assert.isNotEmpty(remedies)
     assert.deepStrictEqual(remedies.flatMap(unreachableIn), [])
   })

@@ -591,6 +591,9 @@ export const disk = (
  * affects only one of them. `SimulatedStore.OutageMode` describes the modes. Default: `stall`. In the mode `late`,
  * each answer is late by the duration `by`. Default: 1 s.
  *
+ * `store` must be the name that you pass to `SimulatedStore.link`. An unknown name affects nothing and is no error, because
+ * a process can still create such a link during the outage.
+ *
  * @category constructors
  * @since 0.1.0
  */

@@ -37,7 +37,7 @@ export const assertCommitted = async (file: string, current: Entries): Promise<v
   if (changes.length > 0) {
     assert.fail(
       `The format in ${file} has changed, but its version has not. Undo the change, or follow "Change a format" in ` +
-        `CONTRIBUTING.md. --update does not change these entries:\n${changes.join("\n")}`
+        `docs/maintaining.md. --update does not change these entries:\n${changes.join("\n")}`
     )
   }
   const text = Object.keys(current).toSorted().map((name) => `${name}\n${current[name]}\n`).join("\n")
