@@ -45,7 +45,7 @@ it.live.runIf(hasBrowser)(
 )
 
 it.live("the page of `dev` does not accept the token of the nodes", () =>
-  serve("dev", "-n", "1", "--dashboard-port", "0", Path.join(import.meta.dirname, "fixtures/rooms.ts")).pipe(
+  serve("dev", "-n", "1", "--dashboard-port", "0", Path.join(import.meta.dirname, "fixtures/node.ts")).pipe(
     Effect.flatMap(({ stop }) => stop),
     Effect.provide(NodeServices.layer)
   ))

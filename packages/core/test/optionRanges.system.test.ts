@@ -1,13 +1,7 @@
-import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
-import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { assert, describe, it } from "@effect/vitest"
-import * as Cause from "effect/Cause"
-import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
+import { describe } from "@effect/vitest"
 import * as Layer from "effect/Layer"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
-import * as Lease from "../../../add-ons/lease/src/Lease.ts"
 import * as Address from "../src/Address.ts"
 import * as DirectMail from "../src/broadcast/DirectMail.ts"
 import * as DirectMailWithRepair from "../src/broadcast/DirectMailWithRepair.ts"
@@ -27,11 +21,7 @@ import { TopicOptions } from "../src/topic/internal/options.ts"
 import * as Topic from "../src/topic/Topic.ts"
 import * as MemoryTransport from "../src/transport/MemoryTransport.ts"
 import * as SealedTransport from "../src/transport/SealedTransport.ts"
-import { assertBlames, optionValues } from "./support/optionValues.ts"
-
-interface Setup extends Pick<Simulation.Options, "gossip" | "parts"> {
-  readonly layer?: Layer.Layer<never, { readonly message: string }, Simulation.Services>
-}
+import { check } from "./support/optionRanges.ts"
 
 const entry = { key: Schema.String, value: Schema.Int }
 const address = Address.fromStringUnsafe("10.0.0.1:7946")
@@ -57,31 +47,9 @@ const presence = (options: object = {}) => {
   return Online.layer
 }
 
-const cronJob = (options: object) => {
-  const job = Lease.Lease.use((lease) => Effect.timeoutOption(lease.cron("job", "0 * * * *", Effect.void, options), 1))
-  return Layer.provide(Layer.effectDiscard(job), LeaseTest.layer())
-}
-
-/** Starts a node. Returns the error, or `undefined` if the node has started. */
-const errorOf = (setup: Setup): string | undefined => {
-  const exit = Simulation.run({ nodes: 1, ...setup }, () => Effect.void)
-  return Exit.isFailure(exit) ? String(Cause.squash(exit.cause)) : undefined
-}
-
 describe("a node starts with each value in the range of an option, or the error names that option", () => {
-  const check = (subject: string, schema: Parameters<typeof optionValues>[0], setupOf: (options: object) => Setup) =>
-    it(subject, () => {
-      assert.isUndefined(errorOf(setupOf({})))
-      const values = optionValues(schema)
-      assert.isNotEmpty(values)
-      for (const value of values) {
-        const error = errorOf(setupOf(value.options))
-        if (error !== undefined) assertBlames(error, value)
-      }
-    })
-
   // The features run too, because an option of the node can conflict with their defaults.
-  const features = Layer.mergeAll(topic(), map(), crdt(), presence(), LeaseTest.layer())
+  const features = Layer.mergeAll(topic(), map(), crdt(), presence())
   check("the node", Gossip.Options, (gossip) => ({ gossip, layer: features }))
 
   const parts = { Swim, Heartbeat, ClusterBus, DirectMail, DirectMailWithRepair, PushThenPull, RumorMongering }
@@ -99,6 +67,4 @@ describe("a node starts with each value in the range of an option, or the error 
   check("a map", MapOptions, (options) => ({ layer: map(options) }))
   check("a CRDT", CrdtOptions, (options) => ({ layer: crdt(options) }))
   check("presence", PresenceOptions, (options) => ({ layer: presence(options) }))
-  check("leases", Lease.Options, (options) => ({ layer: LeaseTest.layer(options) }))
-  check("a cron job", Lease.CronOptions, (options) => ({ layer: cronJob(options) }))
 })

@@ -1,22 +1,7 @@
-import { Fault, SimulatedStore, Simulation } from "@effect-gossip/testkit"
+import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Context, Effect, Layer } from "effect"
-
-class Orders extends Context.Service<Orders, { readonly add: Effect.Effect<number, string> }>()("Orders") {}
-
-const FakeOrders = Layer.sync(Orders, () => {
-  let count = 0
-  return { add: Effect.sync(() => ++count) }
-})
-
-const SimulatedOrders = Layer.effect(
-  Orders,
-  Effect.gen(function*() {
-    const orders = yield* Orders
-    const link = yield* SimulatedStore.link("orders")
-    return { add: link(orders.add, (problem) => problem) }
-  })
-).pipe(Layer.provide(Simulation.shared(FakeOrders)))
+import { Effect } from "effect"
+import { Orders, SimulatedOrders } from "./orders.ts"
 
 it("a user's own store loses an answer, so that a retry adds the order twice", () =>
   Simulation.runUnsafe({

@@ -1,9 +1,7 @@
 import { Address, Gossip, MemoryTransport, ReplicaStore, ReplicatedMap, Swim } from "@effect-gossip/core"
-import { Lease, LeaseStore } from "@effect-gossip/lease"
 import { assert, describe, it } from "@effect/vitest"
-import { Context, DateTime, Effect, Layer, Logger, Option, Schema } from "effect"
+import { Context, Effect, Layer, Option, Schema } from "effect"
 import { KeyValueStore } from "effect/persistence"
-import { TestClock } from "effect/testing"
 import * as TestNodes from "../src/TestNodes.ts"
 
 class Prices extends ReplicatedMap.Service<Prices>()("Prices", { key: Schema.String, value: Schema.Int }) {}
@@ -39,18 +37,4 @@ describe("a node that starts while the test has the services of another node", (
       const [shop] = yield* TestNodes.start([Layer.provideMerge(Shop, Store)])
       yield* Effect.provide(expectOwnMap, shop)
     }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
-})
-
-it.effect("a test that sets the date before it starts its nodes gets no warning about the lease store", () => {
-  const warnings: Array<string> = []
-  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
-  return Effect.gen(function*() {
-    yield* TestClock.setTime(DateTime.toEpochMillis(DateTime.makeUnsafe("2030-01-01T23:59:50Z")))
-    const [shop] = yield* TestNodes.start([Layer.provideMerge(Lease.layer(), node("shop", "10.0.0.1:7946"))])
-    yield* Effect.provide(TestNodes.run(Lease.withLease("report", Effect.void)), shop)
-    assert.deepStrictEqual(warnings, [])
-  }).pipe(
-    Effect.provide([MemoryTransport.layerNetwork, LeaseStore.layerMemory]),
-    Effect.provide(Logger.layer([logger]))
-  )
 })

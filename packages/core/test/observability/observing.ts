@@ -16,3 +16,6 @@ export const summarize = ({ problems }: { readonly problems: ReadonlyArray<Statu
   problems.map(({ kind, nodes }) => [kind, ...nodes.toSorted()].join(" "))
 
 export const diagnose = (sim: Simulation.Simulation) => Effect.map(observe(sim), summarize)
+
+export const recovers = (sim: Simulation.Simulation) =>
+  sim.until(Effect.map(diagnose(sim), (all) => all.length === 0), { atMost: "65 seconds", every: "5 seconds" })

@@ -10,31 +10,18 @@ import {
   Swim,
   Topic
 } from "@effect-gossip/core"
-import { Lease } from "@effect-gossip/lease"
-import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Layer, Logger, Schema, type Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
 import * as Simulation from "../../src/Simulation.ts"
 import * as TestNodes from "../../src/TestNodes.ts"
+import { bug, defectOf, throwBug } from "./defects.ts"
 
 class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
 class Prices extends ReplicatedMap.Service<Prices>()("Prices", { key: Schema.String, value: Schema.Int }) {}
 
-const bug = new Error("my bug")
-const throwBug = (): never => {
-  throw bug
-}
-
-/** Returns the defect that has ended a run. */
-const defectOf = (exit: Exit.Exit<unknown, unknown>): Simulation.Defect => {
-  const error = Exit.isFailure(exit) ? Cause.squash(exit.cause) : "the run has passed"
-  if (error instanceof Simulation.SimulationError && error.reason._tag === "Defect") return error.reason
-  return assert.fail(`expected a defect, but: ${String(error)}`)
-}
-
-const App = Layer.mergeAll(News.layer, Prices.layer, LeaseTest.layer())
+const App = Layer.mergeAll(News.layer, Prices.layer)
 type Work = Effect.Effect<unknown, Error, Simulation.Services | Layer.Success<typeof App> | Scope.Scope>
 
 const program = (work: Work) => (sim: Simulation.Simulation<Layer.Success<typeof App>>) =>
@@ -62,8 +49,6 @@ describe("a defect in a simulated node", () => {
     "the subscriber of topic raw": Broadcast.Broadcast.use(({ publish, subscribe }) =>
       Effect.andThen(subscribe("raw", { onRumor: throwBug }), publish("raw", Uint8Array.of(1)))
     ),
-    "the job report": Effect.forkScoped(Lease.cron("report", "* * * * * *", Effect.die(bug))),
-    "the job leader": Effect.forkScoped(Lease.withLease("leader", Effect.die(bug))),
     "the protocol broken": LocalNode.LocalNode.use((node) => node.attach(broken))
   }
 
@@ -100,7 +85,6 @@ describe("a defect in a simulated node", () => {
   it("is neither a typed error nor a defect that the application has only logged", () => {
     const work = Effect.all([
       listenAndPublish(() => Effect.fail(bug)),
-      Effect.forkScoped(Lease.cron("report", "* * * * * *", Effect.fail(bug))),
       Effect.logError("an outage", Cause.die(bug))
     ])
     Simulation.runUnsafe({ nodes: 1, layer: App }, program(work))
@@ -119,15 +103,6 @@ describe("a defect in a simulated node", () => {
     assert.strictEqual(defectOf(endWith("stop")).cause, bug)
   })
 
-  it("includes that of a job's finalizer during a stop", () => {
-    const job = Lease.withLease("leader", Effect.ensuring(Effect.never, Effect.die(bug)))
-    const exit = Simulation.run(
-      { nodes: 1, layer: App },
-      (sim) => Effect.andThen(program(Effect.forkScoped(job))(sim), sim.stop("n0"))
-    )
-    assert.strictEqual(defectOf(exit).cause, bug)
-  })
-
   it("breaks a search", () => {
     const work = sources["the protocol broken"]!
     const result = Simulation.explore({
@@ -142,30 +117,10 @@ describe("a defect in a simulated node", () => {
 
   it.effect("fails the close of a simulation from `make`", () =>
     Effect.gen(function*() {
-      const run = Effect.flatMap(Simulation.make({ nodes: 1, layer: App }), program(sources["the job leader"]!))
+      const run = Effect.flatMap(Simulation.make({ nodes: 1, layer: App }), program(sources["a listener of a stream"]!))
       const exit = yield* Effect.exit(Effect.provide(Effect.scoped(run), SimulatedNetwork.layer()))
       assert.strictEqual(defectOf(exit).cause, bug)
     }))
-})
-
-describe("an async job", () => {
-  const run = (job: (run: Lease.CronRun) => Promise<unknown>) =>
-    Effect.exit(Simulation.runEffect({ nodes: 1, layer: App }, (sim) =>
-      Effect.gen(function*() {
-        yield* program(Effect.forkScoped(Lease.cron("report", "* * * * * *", job)))(sim)
-        yield* sim.stop("n0")
-      })))
-
-  it.effect("has a defect if it rejects", () =>
-    Effect.map(run(async () => throwBug()), (exit) => assert.strictEqual(defectOf(exit).cause, bug)))
-
-  it.effect("has no defect if it rejects with a `GossipError`", () =>
-    Effect.flatten(run(() => Promise.reject(new Gossip.GossipError({ reason: new Gossip.Stopped() })))))
-
-  it.effect("has no defect if it rejects after it was told to stop", () =>
-    Effect.flatten(
-      run(({ signal }) => new Promise((_, reject) => signal.addEventListener("abort", () => reject(bug))))
-    ))
 })
 
 describe("a defect in a node of `TestNodes`", () => {

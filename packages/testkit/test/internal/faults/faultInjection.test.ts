@@ -1,6 +1,4 @@
 import * as Address from "@effect-gossip/core/Address"
-import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
-import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -10,6 +8,7 @@ import * as KeyValueStore from "effect/persistence/KeyValueStore"
 import * as Fault from "../../../src/Fault.ts"
 import * as SimulatedNetwork from "../../../src/SimulatedNetwork.ts"
 import * as Simulation from "../../../src/Simulation.ts"
+import { Orders, SimulatedOrders } from "../../orders.ts"
 
 const formed = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
@@ -490,14 +489,14 @@ describe("outages of the store", () => {
       }]
     ] as const
   )("in the mode %s, a write %s", (mode, _, expected) => {
-    Simulation.runUnsafe({ nodes: 2, layer: LeaseTest.layerStore }, (sim) =>
+    Simulation.runUnsafe({ nodes: 2, layer: SimulatedOrders }, (sim) =>
       Effect.gen(function*() {
         const by = mode === "late" ? "3 seconds" : undefined
         yield* sim.inject(Fault.storeOutage({ mode, by, group: ["n0"], for: "2 seconds" }))
-        const call = LeaseStore.use((store) => store.compareAndSet("key", undefined, "value"))
+        const call = Orders.use(({ add }) => add)
         const write = yield* sim.on("n0", Effect.forkScoped(call))
         yield* sim.advance("1 second")
-        const isApplied = (yield* sim.on("n1", LeaseStore.use(({ list }) => list))).length > 0
+        const isApplied = (yield* sim.on("n1", Orders.use(({ count }) => count))) > 0
         const during = write.pollUnsafe()?._tag
         yield* sim.advance("3 seconds")
         assert.deepStrictEqual({ isApplied, during, after: write.pollUnsafe()?._tag }, expected)
