@@ -7,6 +7,7 @@ import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Stream from "effect/Stream"
+import { scaled } from "../../../packages/core/test/support/scale.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease>
 
@@ -59,7 +60,7 @@ describe("Lease", () => {
         yield* sim.advance("3 seconds")
         const [first] = running
         assert.strictEqual(running.size, 1)
-        yield* sim.advance("1 minute")
+        yield* sim.advance(scaled("10 seconds", "1 minute"))
         assert.deepStrictEqual([...running], [first])
         yield* sim.crash(first!)
         yield* sim.advance("6 seconds")

@@ -6,10 +6,11 @@ import { assert, describe, it } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { scaled } from "../../../packages/core/test/support/scale.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease>
 
-const nodes = ["n0", "n1", "n2"]
+const nodes = scaled(["n0", "n1"], ["n0", "n1", "n2"])
 
 /** Schedules a job for every 20 s. Returns the scheduled times of its runs, in seconds since midnight. */
 const runsOf = (
@@ -92,7 +93,7 @@ describe("Lease.cron", () => {
     const runs = runsOf(function*(sim) {
       yield* sim.advance("22 seconds")
       for (const name of [...nodes, ...nodes]) {
-        yield* Effect.all([sim.stop(name), sim.start(name), sim.advance(7000)])
+        yield* Effect.all([sim.stop(name), sim.start(name), sim.advance(21_000 / nodes.length)])
       }
     })
     assert.deepStrictEqual(runs, [20, 40, 60])

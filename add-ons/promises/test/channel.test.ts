@@ -1,6 +1,7 @@
 import { GossipError } from "@effect-gossip/promises"
 import { describe, expect, it } from "vitest"
 import { z } from "zod"
+import { scaled } from "../../../packages/core/test/support/scale.ts"
 import { threeNodes } from "./support.ts"
 
 describe("a channel", () => {
@@ -129,7 +130,7 @@ describe("a channel", () => {
 
     await cluster.partition([c])
     await a.channel("news").publish("missed")
-    await cluster.advance(120_000)
+    await cluster.advance(scaled(80_000, 120_000))
     await cluster.heal()
     await cluster.advance(30_000)
 

@@ -7,6 +7,7 @@ import type { AddressInfo } from "node:net"
 import { Server, type Socket } from "socket.io"
 import { io as connectTo, type SocketOptions } from "socket.io-client"
 import { describe, expect, it, onTestFinished } from "vitest"
+import { scaled } from "../../../packages/core/test/support/scale.ts"
 import { threeNodes } from "./support.ts"
 
 /** A limit for requests that the tests never reach, even on a slow machine. */
@@ -299,7 +300,7 @@ describe("the socket.io adapter", () => {
 
     await cluster.partition(["c"])
     a.io.emit("lost")
-    await cluster.advance(120_000)
+    await cluster.advance(scaled(80_000, 120_000))
     await cluster.heal()
 
     await cluster.until(() => gaps.includes("/"))

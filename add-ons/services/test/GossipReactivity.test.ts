@@ -4,6 +4,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Layer, Schedule, Stream } from "effect"
 import { Atom, AtomRegistry, Reactivity } from "effect/reactivity"
+import { scaled } from "../../../packages/core/test/support/scale.ts"
 import { suite } from "./suite.ts"
 
 /** Starts a query, and counts its runs after the first one. */
@@ -61,14 +62,14 @@ suite(
 const cluster = { nodes: 3, layer: GossipReactivity.layer }
 
 it.simulation(
-  "a node that was cut off for 10 minutes reruns its query",
+  "a node that was cut off for minutes reruns its query",
   cluster,
   Effect.fnUntraced(function*(sim) {
     const query = yield* sim.on("n2", watch(["x"]))
     yield* sim.advance("2 seconds")
     yield* sim.partition(["n2"])
     yield* sim.on("n0", Reactivity.invalidate(["x"]))
-    yield* sim.advance("10 minutes")
+    yield* sim.advance(scaled("3 minutes", "10 minutes"))
     const { reruns } = query
     yield* sim.heal
     yield* sim.until(Effect.sync(() => query.reruns === reruns + 1), { atMost: "1 minute" })

@@ -8,6 +8,7 @@ import * as Exit from "effect/Exit"
 import * as Metric from "effect/Metric"
 import * as Option from "effect/Option"
 import * as MemberMetadata from "../../core/src/membership/memberMetadata.ts"
+import { scaled } from "../../core/test/support/scale.ts"
 import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as Simulation from "../src/Simulation.ts"
 
@@ -176,8 +177,11 @@ describe("Simulation", () => {
   it("has the same trace for the same seed", () => {
     const run = (seed: number) =>
       Simulation.runUnsafe(
-        { nodes: 8, seed, link: { loss: 0.1 } },
-        (sim) => Effect.as(sim.advance("20 seconds"), sim.network).pipe(Effect.map((network) => network.traceHash()))
+        { nodes: scaled(4, 8), seed, link: { loss: 0.1 } },
+        (sim) =>
+          Effect.as(sim.advance(scaled("5 seconds", "20 seconds")), sim.network).pipe(
+            Effect.map((network) => network.traceHash())
+          )
       )
     assert.strictEqual(run(3), run(3))
     assert.notStrictEqual(run(3), run(4))

@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
 import { maxRumorIds, packIds, rumorIdSize, unpackIds } from "../../src/broadcast/internal/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
+import { scaled } from "../support/scale.ts"
 import * as Message from "../support/wire.ts"
 
 const accepts = Schema.is(Message.Message)
@@ -20,7 +21,7 @@ describe("packed ids", () => {
         assert.strictEqual(hex.join(""), id.toString(16).padStart(14, "0"))
       }
     },
-    { arbitrary: { runs: 500 } }
+    { arbitrary: { runs: scaled(200, 500) } }
   )
 
   it("packed ids are refused if a byte is invalid", () => {

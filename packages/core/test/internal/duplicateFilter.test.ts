@@ -2,6 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import { DuplicateFilter } from "../../src/internal/duplicateFilter.ts"
 import { between } from "../support/arbitraries.ts"
+import { scaled } from "../support/scale.ts"
 
 describe("DuplicateFilter", () => {
   it.prop(
@@ -21,6 +22,6 @@ describe("DuplicateFilter", () => {
         for (let value = 0; value <= 40; value++) if (filter.has(value)) assert.include(added, value)
       }
     },
-    { arbitrary: { runs: 300, size: 60 } }
+    { arbitrary: { runs: scaled(60, 300), size: 60 } }
   )
 })

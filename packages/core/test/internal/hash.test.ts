@@ -6,14 +6,15 @@ describe("Fingerprint", () => {
   it("a fingerprint is different for two messages that differ in only one bit or in length", () => {
     const random = generator("messages")
     const hash = new Fingerprint(random)
-    const fingerprints = new Map<number, string>()
+    const fingerprints = new Map<number, Uint8Array>()
     let messages = 0
     const add = (bytes: Uint8Array) => {
       const fingerprint = hash.of(bytes, 0, bytes.length)
-      assert.isTrue(Number.isSafeInteger(fingerprint) && fingerprint >= 0 && fingerprint < 2 ** 52)
-      const text = bytes.join()
-      assert.strictEqual(fingerprints.get(fingerprint) ?? text, text)
-      fingerprints.set(fingerprint, text)
+      const isInRange = Number.isSafeInteger(fingerprint) && fingerprint >= 0 && fingerprint < 2 ** 52
+      if (!isInRange) assert.fail(`${fingerprint} is out of range`)
+      const known = fingerprints.get(fingerprint)
+      if (known !== undefined) assert.deepStrictEqual(bytes, known)
+      fingerprints.set(fingerprint, bytes)
       messages++
     }
     for (let i = 0; i < 200; i++) {

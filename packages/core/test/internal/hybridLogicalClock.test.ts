@@ -2,10 +2,11 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Clock from "../../src/internal/hybridLogicalClock.ts"
 import { between, of, oneOf } from "../support/arbitraries.ts"
+import { scaled } from "../support/scale.ts"
 
 const { compareTimes, maxCounter, maxMillis, next } = Clock
 
-const many = { arbitrary: { runs: 500, size: 60 } }
+const many = { arbitrary: { runs: scaled(200, 500), size: 60 } }
 
 const number = (minimum: number, maximum: number) => Arbitrary.schema(between(minimum, maximum))
 

@@ -20,6 +20,7 @@ import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import * as MemberMetadata from "../../src/membership/memberMetadata.ts"
+import { scaled } from "../support/scale.ts"
 
 type Sim = Simulation.Simulation
 
@@ -89,7 +90,7 @@ describe("Membership", () => {
         yield* sim.advance("1 minute")
         assert.strictEqual((yield* sim.members("n2")).length, 1)
         for (let i = 0; i < 2; i++) yield* jump(year)
-        yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
+        yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
         assert.strictEqual((yield* sim.members("n2")).length, 3)
       })
   )
@@ -102,7 +103,7 @@ describe("Membership", () => {
         yield* agree(sim)
         const events = yield* watch(sim, "n1")
         yield* sim.crash("n2")
-        yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "12 seconds" })
+        yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "12 seconds", every: "100 millis" })
         assert.includeMembers(summary(events), ["Suspected n2", "Died n2"])
         assert.isFalse(summary(events).some((event) => /^(Died|Left) n[013]/.test(event)))
       })
@@ -150,7 +151,7 @@ describe("Membership", () => {
       Effect.gen(function*() {
         yield* agree(sim)
         yield* sim.crash("n2")
-        yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "12 seconds" })
+        yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "12 seconds", every: "100 millis" })
         const events = yield* watch(sim, "n1")
         yield* sim.start("n2")
         yield* agree(sim)
@@ -186,7 +187,7 @@ describe("Membership", () => {
         yield* sim.advance("1 minute")
         assert.strictEqual((yield* sim.members("n4")).filter(isLive).length, 3)
         yield* cut.heal
-        yield* sim.until(sim.isAgreed, { atMost: "2 minutes" })
+        yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "500 millis" })
       })
   )
 
@@ -197,26 +198,26 @@ describe("Membership", () => {
     Effect.gen(function*() {
       yield* agree(sim)
       const cut = yield* sim.partition(["n2", "n3"])
-      yield* sim.advance("3 minutes")
+      yield* sim.advance(scaled("90 seconds", "3 minutes"))
       assert.sameMembers((yield* sim.members("n0")).map((member) => member.id), ["n0", "n1"])
       yield* cut.heal
-      yield* sim.until(sim.isAgreed, { atMost: "2 minutes" })
+      yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "500 millis" })
     }))
 
   behaviour("dead members are reaped after the retention, and do not come back", {
-    nodes: 5,
+    nodes: scaled(4, 5),
     parts: Swim.layer({ deadRetention: "30 seconds" })
   }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
       const events = yield* watch(sim, "n1")
       yield* sim.crash("n2")
-      yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "15 seconds" })
+      yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "15 seconds", every: "100 millis" })
       yield* sim.advance("35 seconds")
       for (const name of sim.running()) assert.isUndefined(yield* statusOf(sim, name, "n2"))
       assert.strictEqual(summary(events).at(-1), "Reaped n2")
       const last = events.length
-      yield* sim.advance("3 minutes")
+      yield* sim.advance(scaled("65 seconds", "3 minutes"))
       assert.strictEqual(events.length, last)
     }))
 
@@ -242,7 +243,7 @@ describe("Membership", () => {
       yield* sim.crash("b")
       yield* sim.until(
         Effect.map(find(sim, "a", "b"), (member) => member?.address === sim.nodes[2]!.address),
-        { atMost: "15 seconds" }
+        { atMost: "15 seconds", every: "100 millis" }
       )
     }))
 
@@ -284,7 +285,7 @@ describe("Membership", () => {
       yield* sim.advance("2 minutes")
       assert.strictEqual((yield* sim.members("n1")).length, 1)
       yield* sim.start("n0")
-      yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
+      yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
     }))
 
   behaviour("the error of a failed join names the reason", { nodes: 2 }, (sim) =>
@@ -349,7 +350,7 @@ describe("Membership", () => {
     Effect.gen(function*() {
       yield* agree(sim)
       yield* sim.crash("n1")
-      yield* sim.until(everyoneSees(sim, "n1", "Dead"), { atMost: "12 seconds" })
+      yield* sim.until(everyoneSees(sim, "n1", "Dead"), { atMost: "12 seconds", every: "100 millis" })
       const events = yield* watch(sim, "n0")
       assert.sameMembers(summary(events), ["Joined n0", "Died n1", "Joined n2"])
     }))
@@ -374,9 +375,10 @@ describe("Membership", () => {
       })
   )
 
-  behaviour("a slow subscriber gets the last event of each member", { nodes: 3 }, (sim) =>
+  behaviour("a slow subscriber gets the last event of each member", { nodes: 2 }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
+      const prompt = yield* watch(sim, "n0")
       const changes = yield* sim.on("n0", Membership.useSync((membership) => membership.changes))
       const pull = yield* Stream.toPull(changes)
       yield* pull
@@ -386,9 +388,11 @@ describe("Membership", () => {
         yield* Effect.forkScoped(
           sim.on("n1", Membership.use((membership) => membership.setMetadata("a", metadataOf(i))))
         )
-        yield* sim.advance("1 second")
+        yield* sim.advance("200 millis")
       }
+      yield* sim.advance("1 second")
       const events = yield* pull
+      assert.isAbove(prompt.length, 1050, "the updates must overflow the queue of the slow subscriber")
       assert.isAtMost(events.length, 1024)
       const last = events.at(-1)!
       assert(last._tag === "Updated")
@@ -404,7 +408,7 @@ describe("Membership", () => {
         const events = yield* watch(sim, "n0")
         for (let life = 0; life < 3; life++) {
           yield* sim.crash("n2")
-          yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "20 seconds" })
+          yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "20 seconds", every: "100 millis" })
           yield* sim.start("n2")
           yield* agree(sim)
         }

@@ -3,6 +3,7 @@ import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
+import { scaled } from "../support/scale.ts"
 
 const options = { parts: ClusterBus.layer({ nodeTimeout: "2 seconds" }) }
 
@@ -32,7 +33,7 @@ describe("Quorum", () => {
         for (const name of ["n0", "n1", "n2"]) {
           assert.strictEqual((yield* stateOf(sim, name)).status, "Ok")
         }
-        yield* sim.advance("1 minute")
+        yield* sim.advance(scaled("20 seconds", "1 minute"))
         yield* cut.heal
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         assert.deepStrictEqual(yield* stateOf(sim, "n4"), { status: "Ok", voters: 5, reachable: 5 })

@@ -15,7 +15,7 @@ import type { Message } from "../support/wire.ts"
 import * as Frame from "../support/wire.ts"
 
 /** Number of hostile frames. */
-const frames = scaled(20_000, 100_000)
+const frames = scaled(4000, 100_000)
 
 const cluster = Frame.clusterHash("test")
 const address = Address.fromStringUnsafe("10.0.0.1:7946")
@@ -296,9 +296,10 @@ describe("hostile frames", () => {
 
   it("a hostile frame is decoded within seconds even if it has the maximum size", () => {
     const size = 4 * 1024 * 1024
+    const ack = Frame.encodeMessage({ _tag: "Ack", nonce: 1 })
     const acks = Frame.assemble(
       0,
-      Array.from({ length: size / 16 }, () => Frame.encodeMessage({ _tag: "Ack", nonce: 1 }))
+      Array.from({ length: size / 16 }, () => ack)
     )
     const bodies: ReadonlyArray<Uint8Array> = [
       new Uint8Array(size).fill(1),

@@ -2,6 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { SymbolDecoder } from "../../src/reconciliation/internal/symbolDecoder.ts"
 import type { Item } from "../../src/reconciliation/items.ts"
 import { type Generator, generator } from "../support/generator.ts"
+import { scaled } from "../support/scale.ts"
 import { anItem, prefixOf, slice, someItems } from "./support.ts"
 
 const found = ({ found }: SymbolDecoder) =>
@@ -119,7 +120,7 @@ describe("the decoder", () => {
   it("terminates for every input, and never finds more items than it has symbols", () => {
     const random = generator("hostile")
     const own = prefixOf(someItems(random, 20), 512)
-    for (let run = 0; run < 300; run++) {
+    for (let run = 0; run < scaled(80, 300); run++) {
       const decoder = new SymbolDecoder()
       const honest = prefixOf(someItems(random, 20 + random.int(40)), 512)
       while (decoder.size < 500 && !decoder.isDecoded && !decoder.isInconsistent) {

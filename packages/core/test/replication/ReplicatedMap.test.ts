@@ -29,6 +29,7 @@ import * as ReplicationMetrics from "../../src/replication/metrics.ts"
 import * as ReplicaStore from "../../src/replication/ReplicaStore.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
 import { Replication } from "../../src/replication/Replication.ts"
+import { scaled } from "../support/scale.ts"
 import { breakProtocol } from "./breaking.ts"
 
 class Flags extends ReplicatedMap.Service<Flags>()("test/Flags", {
@@ -269,7 +270,7 @@ describe("ReplicatedMap", () => {
         yield* sim.crash("n2")
         yield* sim.advance("10 seconds")
         yield* numbers(sim, "n0", (numbers) => numbers.delete(1))
-        yield* sim.advance("5 minutes")
+        yield* sim.advance(scaled("150 seconds", "5 minutes"))
         yield* sim.start("n2")
         yield* sim.advance("10 seconds")
         assert.deepStrictEqual(yield* converge(sim), { 2: 2 })
@@ -825,7 +826,7 @@ describe("ReplicatedMap", () => {
   it("a map can be opened after an earlier attempt was interrupted", () => {
     class Much extends ReplicatedMap.Service<Much>()("test/Much", { key: Schema.Int, value: Schema.Int }) {}
     const layer = Much.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore()))
-    const keys = Array.from({ length: 5000 }, (_, key) => key)
+    const keys = Array.from({ length: scaled(3000, 5000) }, (_, key) => key)
     const steps = vi.spyOn(ReplicaMachine.prototype, "open")
     onTestFinished(() => steps.mockRestore())
     Simulation.runUnsafe({ nodes: 1, layer: durable }, (sim) =>

@@ -8,6 +8,7 @@ import * as Schema from "effect/Schema"
 import * as SchemaTransformation from "effect/SchemaTransformation"
 import * as Crdt from "../../src/crdt/Crdt.ts"
 import { type Generator, generator } from "../support/generator.ts"
+import { scaled } from "../support/scale.ts"
 import { History, type Step } from "./histories.ts"
 import { kinds } from "./kinds.ts"
 import { type Part, written } from "./parts.ts"
@@ -49,9 +50,10 @@ for (const kind of kinds) {
 
     it("refuses damaged bytes, unless they are the exact encoding of another state", () => {
       const random = generator(kind.name)
+      const histories = scaled(24, 80)
       let refused = 0
       let taken = 0
-      for (let i = 0; i < 80; i++) {
+      for (let i = 0; i < histories; i++) {
         const history = new History(kind, historyOf(random))
         for (const bound of random.pick([[], [2], [2, 3]])) {
           history.states.push(crdt.merge(history.everything, crdt.retire(history.everything, bound)))
@@ -74,8 +76,8 @@ for (const kind of kinds) {
           assert.strictEqual(crdt.merge(left, state), left)
         }
       }
-      assert.isAbove(refused, 1600)
-      assert.isAbove(taken, 50)
+      assert.isAbove(refused, 20 * histories)
+      assert.isAbove(taken, 0.625 * histories)
     })
 
     it("accepts random bytes only if they are the exact encoding of a state", () => {

@@ -8,7 +8,7 @@ import { scaled } from "../support/scale.ts"
 import { choices, History, live, shuffle, steps } from "./histories.ts"
 import { type Kind, kinds } from "./kinds.ts"
 
-const runs = { arbitrary: { runs: scaled(60, 2000), size: 40 } }
+const runs = { arbitrary: { runs: scaled(40, 2000), size: 40 } }
 
 const bytesOf = (crdt: Crdt.Any) => Schema.encodeSync(crdt.schema)
 const stateOf = (crdt: Crdt.Any) => Schema.decodeSync(crdt.schema)

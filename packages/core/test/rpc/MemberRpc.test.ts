@@ -118,14 +118,16 @@ const reasonOf = <A, E>(exit: Exit.Exit<A, E | RpcClientError>): string => {
 
 describe("calls to members", () => {
   it("a call waits until its handler ends, and the handler gets the name of the caller", () => {
+    // The longest timeout of a connection or of a client is one minute.
+    const seconds = scaled(150, 3600)
     cluster((sim) =>
       Effect.gen(function*() {
         const call = yield* start(
           sim,
           "n0",
-          (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }, { headers: { "Gossip-Caller": "forged" } })
+          (client) => client.to("n1").Wait({ id: 1, seconds }, { headers: { "Gossip-Caller": "forged" } })
         )
-        yield* sim.advance("1 hour")
+        yield* sim.advance(seconds * 1000)
         yield* sim.advance("1 second")
         assert.deepStrictEqual(yield* Fiber.join(call), Exit.succeed("n0"))
       })
@@ -151,7 +153,7 @@ describe("calls to members", () => {
   })
 
   it.each([1, 2, 3])(
-    "each call runs exactly once in spite of 5%% loss and a short partition, with seed %i",
+    "each call runs exactly once in spite of 5 percent loss and a short partition, with seed %i",
     (seed) =>
       cluster(
         (sim, log) =>
@@ -164,7 +166,7 @@ describe("calls to members", () => {
   )
 
   // with 20% loss, TCP's pauses between retransmissions can exceed the 10 s after which the node resets a connection
-  it.each([1, 2, 3])("no call runs twice with 20%% loss and a short partition, with seed %i", (seed) =>
+  it.each([1, 2, 3])("no call runs twice with 20 percent loss and a short partition, with seed %i", (seed) =>
     cluster(
       (sim, log) =>
         Effect.gen(function*() {
@@ -367,8 +369,8 @@ describe("calls to members", () => {
   it("a call can send a large payload over a slow link, but not more than 16 MiB", () => {
     cluster((sim) =>
       Effect.gen(function*() {
-        yield* sim.inject(Fault.link(["n0"], { bandwidth: 1_000_000, latency: 20 }))
-        const text = "x".repeat(10_000_000)
+        yield* sim.inject(Fault.link(["n0"], { bandwidth: scaled(100_000, 1_000_000), latency: 20 }))
+        const text = "x".repeat(scaled(1_000_000, 10_000_000))
         const call = yield* start(sim, "n0", (client) => client.to("n1").Echo({ text }))
         const request = yield* start(sim, "n0", (client) => client.to("n2").Echo({ text: "x".repeat(17_000_000) }))
         const response = yield* start(sim, "n0", (client) => client.to("n2").Fill({ length: 17_000_000 }))
@@ -462,7 +464,7 @@ describe("calls during random faults", () => {
     let first = 0
     const found = Simulation.explore({
       nodes,
-      seeds: scaled(3, 300),
+      seeds: scaled(1, 300),
       maxShrinks: 20,
       faults: Arbitrary.map(
         Fault.arbitraryUnsafe(nodes, {

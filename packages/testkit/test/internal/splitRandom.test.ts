@@ -22,7 +22,7 @@ describe("split random", () => {
   it("the numbers are distributed uniformly between 0 and 1", () => {
     const buckets = new Array<number>(16).fill(0)
     for (const x of draw("even", 160_000)) {
-      assert.isTrue(x >= 0 && x < 1)
+      if (!(x >= 0 && x < 1)) assert.fail(`${x} is out of range`)
       buckets[Math.floor(x * 16)]!++
     }
     const chiSquare = buckets.reduce((sum, count) => sum + (count - 10_000) ** 2 / 10_000, 0)

@@ -9,6 +9,7 @@ import { packRanges } from "../../../src/reconciliation/messages.ts"
 import { root } from "../../../src/reconciliation/ranges.ts"
 import { between, broadcastMessage, of } from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
+import { scaled } from "../../support/scale.ts"
 import type { Message } from "../../support/wire.ts"
 import {
   addressOf,
@@ -67,13 +68,13 @@ describe("a node among hostile peers", () => {
       for (let i = 0; i < 100 && lab.requests.length > 0; i++) lab.answer(lab.requests.shift()!, undefined)
       assert.strictEqual(lab.machine.pendingRequests, 0)
     },
-    { arbitrary: { runs: 300 } }
+    { arbitrary: { runs: scaled(150, 300) } }
   )
 
   it("stays within its limits during a flood of messages", () => {
     const lab = new Lab({ maxBytes: 100_000, maxRumors: 500, maxPendingRequests: 100 })
     const random = generator("flood")
-    for (let i = 0; i < 20_000; i++) {
+    for (let i = 0; i < scaled(5000, 20_000); i++) {
       const from = addressOf(random.int(50))
       const id = random.int(1_000_000)
       const messages: ReadonlyArray<Message> = [

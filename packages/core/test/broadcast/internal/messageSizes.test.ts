@@ -8,6 +8,7 @@ import {
   utf8Size
 } from "../../../src/broadcast/internal/messageSizes.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
+import { scaled } from "../../support/scale.ts"
 import { encodeMessage, type Message } from "../../support/wire.ts"
 
 const size = (message: Message) => encodeMessage(message).length
@@ -45,7 +46,7 @@ describe("message sizes", () => {
       assert.isAtMost(size(full), maxRumorSize(rumor))
       assert.isAtMost(maxRumorSize(rumor), size(full) + 4)
     },
-    { arbitrary: { runs: 500 } }
+    { arbitrary: { runs: scaled(200, 500) } }
   )
 
   it.prop(
@@ -59,7 +60,7 @@ describe("message sizes", () => {
       )
       assert.isAtMost(size({ _tag: "PullResponse", rumors, more: true }), limit)
     },
-    { arbitrary: { runs: 500 } }
+    { arbitrary: { runs: scaled(200, 500) } }
   )
 
   it("measures strings in UTF-8 bytes", () => {

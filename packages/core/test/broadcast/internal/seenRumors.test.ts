@@ -41,7 +41,7 @@ describe("SeenRumors", () => {
       if (id % 100 > 0) continue
       for (let again = 0; again < id; again++) {
         const isNews = !seen.has(again) && !seen.isTooOld(Math.min(now, 10 * again + late(again)), now)
-        assert.isFalse(isNews, `${again} at ${now}`)
+        if (isNews) assert.fail(`${again} counts as new at ${now}`)
       }
     }
     // the same check for a rumor at the end of the window

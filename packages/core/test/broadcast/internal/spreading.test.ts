@@ -10,6 +10,7 @@ import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepa
 import { ring, shuffledRoundRobin, uniform } from "../../../src/broadcast/PeerSelection.ts"
 import * as PushThenPull from "../../../src/broadcast/PushThenPull.ts"
 import { between, of } from "../../support/arbitraries.ts"
+import { scaled } from "../../support/scale.ts"
 import { Cluster } from "./harness.ts"
 
 const strategies = {
@@ -95,7 +96,7 @@ describe("spreading", () => {
       }
       if (input.strategy !== "always") assert.isTrue(cluster.isQuiet)
     },
-    { timeout: 120_000, arbitrary: { runs: 60 } }
+    { timeout: 120_000, arbitrary: { runs: scaled(20, 60) } }
   )
 
   it("a rumor spreads in the same way in every run with the same seed", () => {

@@ -1,6 +1,7 @@
 import { assert } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
+import { scaled } from "../../support/scale.ts"
 import type { Register } from "./fixture.ts"
 import { agree, areTold, publish, range, sent } from "./helpers.ts"
 
@@ -68,13 +69,14 @@ export const spreading = (test: Register, talksWhenIdle: boolean): void => {
       Effect.gen(function*() {
         const { names, sim } = fixture
         yield* agree(fixture)
-        yield* sim.advance("1 minute")
+        yield* sim.advance(scaled("15 seconds", "1 minute"))
         for (const name of names) assert.strictEqual(sent(fixture, name), 0, `messages of ${name}`)
         yield* publish(fixture, names[0]!, 0)
         yield* areTold(fixture, names, [0])
-        yield* sim.advance("3 minutes")
+        // wait until the retention of one minute has ended
+        yield* sim.advance(scaled("70 seconds", "3 minutes"))
         const before = names.map((name) => sent(fixture, name))
-        yield* sim.advance("5 minutes")
+        yield* sim.advance(scaled("65 seconds", "5 minutes"))
         assert.deepStrictEqual(names.map((name) => sent(fixture, name)), before)
       }))
   }

@@ -3,9 +3,10 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Context from "../../../src/crdt/causalContext.ts"
 import { between } from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
+import { scaled } from "../../support/scale.ts"
 import { context, dotsOf, universe } from "./arbitraries.ts"
 
-const many = { arbitrary: { runs: 1000 } }
+const many = { arbitrary: { runs: scaled(250, 1000) } }
 
 const two = { a: context, b: context }
 

@@ -2,11 +2,12 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Context from "../../../src/crdt/causalContext.ts"
 import * as State from "../../../src/crdt/state.ts"
+import { scaled } from "../../support/scale.ts"
 import { maps, state, universe } from "./arbitraries.ts"
 
 type MapState = State.State<typeof maps.bottom>
 
-const many = { arbitrary: { runs: 1000 } }
+const many = { arbitrary: { runs: scaled(200, 1000) } }
 
 const merge = (a: MapState, b: MapState) => State.merge(maps, a, b)
 

@@ -9,7 +9,7 @@ import {
 } from "@effect-gossip/core/membership/Membership"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
-import type * as Duration from "effect/Duration"
+import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
@@ -39,9 +39,11 @@ export const eventually = <E>(
   expected: string,
   bound: Duration.Duration,
   check: Check<E>
-): Effect.Effect<void, E | SimulationError> =>
-  // a check compares each pair of nodes
-  conformance.eventually(sim, expected, { atMost: bound, every: Math.max(10, 2 * names.length) }, check)
+): Effect.Effect<void, E | SimulationError> => {
+  // A check compares each pair of nodes, so it runs less often in a large cluster, and during a long wait.
+  const every = Math.max(Duration.toMillis(bound) > 10_000 ? 100 : 10, 2 * names.length)
+  return conformance.eventually(sim, expected, { atMost: bound, every }, check)
+}
 
 /** Runs a `Membership` operation on a node, and advances time until the operation ends. */
 export const command = Effect.fnUntraced(function*<A, E>(

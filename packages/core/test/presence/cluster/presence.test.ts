@@ -4,6 +4,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import * as ReplicationMetrics from "../../../src/replication/metrics.ts"
+import { scaled } from "../../support/scale.ts"
 import { cluster, players, protocols, seen, show, type Sim, until } from "./players.ts"
 import { longFaults, presenceSearch } from "./presenceSearch.ts"
 
@@ -73,7 +74,7 @@ describe("presence", () => {
       }))
   })
 
-  for (const duration of ["1 minute", "20 minutes"] as const) {
+  for (const duration of ["1 minute", scaled("6 minutes", "20 minutes")] as const) {
     it(`after a partition of ${duration}, both sides see all entries again, and neither side has lost its own entries`, () => {
       cluster(5, (sim, entries) =>
         Effect.gen(function*() {

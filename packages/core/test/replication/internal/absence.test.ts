@@ -1,5 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { forEachEntry } from "../../../src/reconciliation/messages.ts"
+import { scaled } from "../../support/scale.ts"
 import { Cluster } from "./cluster.ts"
 
 const retention = 10_000
@@ -138,11 +139,12 @@ describe("new nodes", () => {
   })
 
   it("a new node receives each entry only once, even if all others compare their entries with it", () => {
+    const count = scaled(2000, 5000)
     const cluster = new Cluster(5, { maxChunk: 64 * 1024, limits: { maxValueSize: 4096 } })
     const fresh = cluster.nodes[4]!
     for (const node of cluster.nodes) if (node !== fresh) node.start()
     for (const node of cluster.nodes) if (node !== fresh) node.open()
-    for (let i = 0; i < 5000; i++) cluster.nodes[i % 4]!.set(`k${i}`, "v".repeat(100))
+    for (let i = 0; i < count; i++) cluster.nodes[i % 4]!.set(`k${i}`, "v".repeat(100))
     cluster.advance(5000)
     let entries = 0
     cluster.intercept = (from, message) => {
@@ -155,8 +157,8 @@ describe("new nodes", () => {
     fresh.open()
     assert.isTrue(cluster.until(() => cluster.isConverged, 10_000))
     cluster.advance(10_000)
-    assert.isAtLeast(entries, 5000)
-    assert.isAtMost(entries, 5100)
+    assert.isAtLeast(entries, count)
+    assert.isAtMost(entries, 1.02 * count)
   })
 
   it("a new node receives all entries, even if this takes several messages and the others write in the meantime", () => {

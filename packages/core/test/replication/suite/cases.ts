@@ -18,6 +18,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { checkSize } from "../../support/conformance.ts"
+import { scaled } from "../../support/scale.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -147,7 +148,7 @@ const harsh: Partial<Link> = {
  * Duration of an outage. It is longer than the default retention of recent changes, so only anti-entropy can repair the
  * replicas.
  */
-const outage = "3 minutes"
+const outage = scaled("80 seconds", "3 minutes")
 
 const writes = (sim: Sim, names: ReadonlyArray<string>, perNode: number) =>
   Effect.forEach(

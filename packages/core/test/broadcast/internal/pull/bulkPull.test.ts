@@ -279,7 +279,9 @@ describe("payloads that exceed the size of a response", () => {
   }
   const finish = (lab: Lab) => {
     for (let i = 0; i < 20 && lab.requests.length > 0; i++) fetched(lab)
-    assert.deepStrictEqual(lab.delivered.map(({ id, payload }) => [id, payload]), [[id, content]])
+    assert.deepStrictEqual(lab.delivered.map(({ id, payload }) => [id, payload.length]), [[id, content.length]])
+    // `deepStrictEqual` is slow for so many bytes
+    assert.strictEqual(Buffer.compare(lab.delivered[0]!.payload, content), 0)
     assert.strictEqual(lab.machine.pendingRequests, 0)
     assert.deepStrictEqual(lab.machine.held, { rumors: 1, bytes: content.length })
   }

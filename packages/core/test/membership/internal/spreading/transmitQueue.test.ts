@@ -2,6 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import { TransmitQueue } from "../../../../src/membership/internal/spreading/transmitQueue.ts"
 import { between } from "../../../support/arbitraries.ts"
+import { scaled } from "../../../support/scale.ts"
 
 const Operation = Schema.Union([
   Schema.TaggedStruct("Add", { subject: between(0, 30), size: between(1, 60) }),
@@ -56,7 +57,7 @@ describe("TransmitQueue", () => {
         }
       }
     },
-    { arbitrary: { runs: 300, size: 80 } }
+    { arbitrary: { runs: scaled(100, 300), size: 80 } }
   )
 
   it("returns each update until the transmit limit is reached", () => {

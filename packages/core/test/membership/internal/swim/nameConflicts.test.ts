@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import type { Address } from "../../../../src/Address.ts"
 import type { Member } from "../../../../src/membership/internal/table/member.ts"
 import { between, of } from "../../../support/arbitraries.ts"
+import { scaled } from "../../../support/scale.ts"
 import type { MemberUpdate } from "../../../support/wire.ts"
 import { addressOf, peer, SwimNode, wallClock } from "./harness.ts"
 
@@ -269,6 +270,6 @@ describe("the events of a node", () => {
         check()
       })
     },
-    { arbitrary: { runs: 300, size: 40 } }
+    { arbitrary: { runs: scaled(80, 300), size: 40 } }
   )
 })

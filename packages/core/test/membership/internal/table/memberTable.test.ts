@@ -5,6 +5,7 @@ import { bucketCount, keyOf, MemberTable } from "../../../../src/membership/inte
 import * as Updates from "../../../../src/membership/internal/table/memberUpdate.ts"
 import { between, closeUpdate, of } from "../../../support/arbitraries.ts"
 import { generator } from "../../../support/generator.ts"
+import { scaled } from "../../../support/scale.ts"
 import type { MemberUpdate } from "../../../support/wire.ts"
 
 const address = (index: number) => Address.makeUnsafe({ host: `10.0.${index >> 8}.${index & 255}`, port: 7946 })
@@ -147,7 +148,7 @@ describe("a table after any updates and removals", () => {
       assert.strictEqual(fresh.hash, table.hash)
       assert.deepStrictEqual(fresh.buckets, table.buckets)
     },
-    { arbitrary: { runs: 200, size: 60 } }
+    { arbitrary: { runs: scaled(80, 200), size: 60 } }
   )
 })
 

@@ -10,6 +10,7 @@ import {
   outranks
 } from "../../../../src/membership/internal/table/memberUpdate.ts"
 import { between, closeUpdate, of } from "../../../support/arbitraries.ts"
+import { scaled } from "../../../support/scale.ts"
 
 const number = (minimum: number, maximum: number) => Arbitrary.schema(between(minimum, maximum))
 
@@ -40,7 +41,7 @@ const state: Arbitrary.Arbitrary<MemberState> = Arbitrary.map(
   })
 )
 
-const many = { arbitrary: { runs: 3000 } }
+const many = { arbitrary: { runs: scaled(1000, 3000) } }
 
 describe("merge", () => {
   it.prop("merge is commutative", { a: state, b: state }, ({ a, b }) => {

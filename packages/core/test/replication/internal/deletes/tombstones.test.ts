@@ -1,4 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
+import { scaled } from "../../../support/scale.ts"
 import { bytesOf, Cluster, type ClusterOptions, type Node, textOf } from "../cluster.ts"
 
 /** Makes a cluster with a few keys, in which all other nodes see the last node as dead. */
@@ -53,7 +54,9 @@ describe("tombstones", () => {
       const cluster = new Cluster(4).open()
       cluster.rumorLatency = () => 0
       cluster.latency = () => 0
-      for (let second = 0; second < 300; second++) {
+      // Without garbage collection, the nodes would end with at least 120 tombstones.
+      const seconds = scaled(120 + (timeToLive ?? 0) / 1000, 300)
+      for (let second = 0; second < seconds; second++) {
         cluster.nodes[second % 4]!.set(`${second}`, timeToLive === undefined ? undefined : "v", timeToLive)
         cluster.advance(1000)
       }

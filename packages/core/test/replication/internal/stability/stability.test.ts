@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { packMetadata } from "../../../../src/replication/internal/collection/encoding.ts"
 import { maxReplicas, replicaId, VersionVector } from "../../../../src/replication/internal/versions/versionVector.ts"
+import { scaled } from "../../../support/scale.ts"
 import { addressOf, bytesOf, Cluster, nameOf, wallClock } from "../cluster.ts"
 
 const watch = (cluster: Cluster, index: number, value = "1") => {
@@ -179,7 +180,7 @@ describe("stability", () => {
   })
 
   it("the number of stability messages is proportional to the number of nodes", () => {
-    const count = 200
+    const count = scaled(50, 200)
     const cluster = new Cluster(count, {
       antiEntropy: { interval: 3_600_000 }
     }).open()
@@ -187,7 +188,7 @@ describe("stability", () => {
     for (const node of cluster.nodes) node.set(node.id, "v")
     cluster.advance(1000)
     for (const node of cluster.nodes) node.sent = { messages: 0, bytes: 0, exchanges: 0 }
-    const progress = watch(cluster, 120)
+    const progress = watch(cluster, scaled(30, 120))
     const began = cluster.now
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
     const intervals = Math.ceil((cluster.now - began) / 250) + 1
