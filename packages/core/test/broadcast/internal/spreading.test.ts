@@ -30,11 +30,15 @@ const run = (input: {
   readonly publishes: ReadonlyArray<{ readonly wait: number; readonly index: number; readonly size: number }>
   readonly restarts: number
 }) => {
+  const selection = [uniform, shuffledRoundRobin, ring][input.selection]!
+  // If the origin restarts before its first round, only anti-entropy spreads the rumor. In a ring, that takes up to one
+  // interval of 1 s for each node.
+  const timeToSpread = 15_000 + (selection === ring ? 1000 * input.nodes : 0)
   const cluster = new Cluster(input.nodes, {
     strategy: strategies[input.strategy],
     strategies: Object.values(strategies),
-    selection: [uniform, shuffledRoundRobin, ring][input.selection]!,
-    retention: 20_000
+    selection,
+    retention: timeToSpread + 5000
   })
   for (let i = 0; i < input.nodes; i++) cluster.random.nextDoubleUnsafe()
   let loss = input.loss / 100
@@ -54,7 +58,7 @@ const run = (input: {
     if (index < input.restarts) cluster.restart((at * 7) % input.nodes)
   }
   loss = 0
-  cluster.advance(15_000)
+  cluster.advance(timeToSpread)
   collect()
   return { cluster, ids, delivered }
 }
