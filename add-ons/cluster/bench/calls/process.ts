@@ -69,7 +69,7 @@ const Mirrors = Mirror.toLayer(
 )
 
 class Client extends Context.Service<Client, RpcClient.FromGroup<typeof Group, RpcClientError.RpcClientError>>()(
-  "@effect-gossip/lab/bench/calls/process/Client"
+  "@effect-gossip/cluster/bench/calls/process/Client"
 ) {}
 
 // -----------------------------------------------------------------------------

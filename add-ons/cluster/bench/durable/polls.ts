@@ -7,7 +7,7 @@ export class Polls extends Context.Service<Polls, {
   readonly count: () => number
   /** Runs the last poll for timers and the last one for expired rows again. */
   readonly repeat: Effect.Effect<void, EntityStore.EntityStoreError>
-}>()("@effect-gossip/lab/bench/durable/polls") {}
+}>()("@effect-gossip/cluster/bench/durable/polls") {}
 
 /** Wraps the store in the context. */
 export const layer = Layer.effectContext(Effect.gen(function*() {

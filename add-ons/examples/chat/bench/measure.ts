@@ -57,7 +57,8 @@ const startCluster = Effect.gen(function*() {
 
   const replace = Effect.fnUntraced(function*(slot: number, generation: number) {
     const old = children[slot]!
-    const successor = children[slot] = yield* add(slot, generation)
+    const successor = yield* add(slot, generation)
+    children[slot] = successor
     yield* successor.ask("begin", loadOf(slot, generation))
     const work = yield* old.ask("finish")
     done.push(work)

@@ -80,7 +80,9 @@ const view = Effect.gen(function*() {
 
 const handlers: { [K in keyof Orders]: (load: Load) => ReturnType<Orders[K]> | Promise<ReturnType<Orders[K]>> } = {
   ready: () => runtime.runPromise(Scope.provide(ready, runtime.scope)),
-  begin: (load) => void (generator = runtime.runFork(generate(load))),
+  begin: (load) => {
+    generator = runtime.runFork(generate(load))
+  },
   sample: usage.sample,
   view: () => runtime.runPromise(view),
   finish: () => {

@@ -23,7 +23,8 @@ export const watchUsage = () => {
     globalThis.gc!()
     const { arrayBuffers, heapUsed } = process.memoryUsage()
     used = process.cpuUsage()
-    sampledAt = tickedAt = performance.now()
+    sampledAt = performance.now()
+    tickedAt = sampledAt
     return { cpu, heap: (heapUsed + arrayBuffers) / 1e6 }
   }
 
