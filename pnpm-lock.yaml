@@ -122,12 +122,18 @@ importers:
       effect:
         specifier: 'catalog:'
         version: 4.2.2
+      hono:
+        specifier: 5.0.3
+        version: 5.0.3
       node:
         specifier: 24.21.0
         version: 24.21.0
       oxlint:
         specifier: 1.98.0
         version: 1.98.0
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
       playwright-core:
         specifier: 1.64.1
         version: 1.64.1
@@ -173,12 +179,6 @@ importers:
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
-      hono:
-        specifier: 5.0.3
-        version: 5.0.3
-      pino:
-        specifier: 'catalog:'
-        version: 10.4.0
       socket.io:
         specifier: 'catalog:'
         version: 4.8.4
