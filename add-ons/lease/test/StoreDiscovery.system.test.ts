@@ -2,7 +2,7 @@ import { Address, ClusterBus, Discovery, Heartbeat, Membership, Swim } from "@ef
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import { LeaseStore, StoreDiscovery } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
-import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
+import { Fault, Operation, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -3,7 +3,7 @@ import { Lease } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, type Scope } from "effect"
+import { Effect, type Layer, type Scope } from "effect"
 import { bug, defectOf, throwBug } from "../../../packages/testkit/test/internal/defects.ts"
 
 const App = LeaseTest.layer()

@@ -2,7 +2,7 @@ import type { LeaseStore } from "@effect-gossip/lease"
 import { Lease } from "@effect-gossip/lease"
 import { assert, describe, expectTypeOf, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
-import { type Reasons } from "../../../packages/core/test/support/reasons.ts"
+import type { Reasons } from "../../../packages/core/test/support/reasons.ts"
 import { fail } from "../src/errors.ts"
 
 type Ended = "Stopped" | "GaveUp"

@@ -5,7 +5,7 @@ import { Context, Effect, Layer } from "effect"
 export class Orders extends Context.Service<Orders, {
   readonly add: Effect.Effect<number, string>
   readonly count: Effect.Effect<number, string>
-}>()("Orders") {}
+}>()("@effect-gossip/testkit/test/orders") {}
 
 const FakeOrders = Layer.sync(Orders, () => {
   let count = 0

@@ -369,8 +369,8 @@ describe("calls to members", () => {
   it("a call can send a large payload over a slow link, but not more than 16 MiB", () => {
     cluster((sim) =>
       Effect.gen(function*() {
-        yield* sim.inject(Fault.link(["n0"], { bandwidth: scaled(100_000, 1_000_000), latency: 20 }))
-        const text = "x".repeat(scaled(1_000_000, 10_000_000))
+        yield* sim.inject(Fault.link(["n0"], { bandwidth: 1_000_000, latency: 20 }))
+        const text = "x".repeat(10_000_000)
         const call = yield* start(sim, "n0", (client) => client.to("n1").Echo({ text }))
         const request = yield* start(sim, "n0", (client) => client.to("n2").Echo({ text: "x".repeat(17_000_000) }))
         const response = yield* start(sim, "n0", (client) => client.to("n2").Fill({ length: 17_000_000 }))

@@ -4,7 +4,7 @@ import { assert, it } from "@effect/vitest"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as Layer from "effect/Layer"
+import type * as Layer from "effect/Layer"
 import { assertBlames, optionValues } from "./optionValues.ts"
 
 interface Setup extends Pick<Simulation.Options, "gossip" | "parts"> {

@@ -1,5 +1,5 @@
 /** Reads the reasons of errors from a type. */
-import { Effect, type Layer, type Stream } from "effect"
+import type { Effect, Layer, Stream } from "effect"
 import type { ReasonTags } from "effect/Types"
 
 /** The tags of the reasons of an effect, stream or layer, or of a function that returns one. */

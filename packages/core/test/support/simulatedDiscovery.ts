@@ -1,7 +1,7 @@
 /** A discovery that lists the running nodes in a simulated store. `Fault.storeOutage` affects it. */
 import { type Address, Discovery } from "@effect-gossip/core"
 import { SimulatedStore, Simulation } from "@effect-gossip/testkit"
-import { Context, Effect, Latch, Layer } from "effect"
+import { Context, Data, Effect, Latch, Layer } from "effect"
 
 interface NodeRecord {
   readonly address: Address.Address
@@ -10,7 +10,11 @@ interface NodeRecord {
   readonly version: number
 }
 
-class Records extends Context.Service<Records, Map<symbol, NodeRecord>>()("test/Records") {}
+class Records extends Context.Service<Records, Map<symbol, NodeRecord>>()(
+  "@effect-gossip/core/test/support/simulatedDiscovery/Records"
+) {}
+
+class StoreError extends Data.TaggedError("StoreError")<{ readonly message: string }> {}
 
 /** A node ignores a record that has not changed while the node has renewed its own record this many times. */
 const staleAfter = 4
@@ -18,7 +22,8 @@ const staleAfter = 4
 const make = Effect.gen(function*() {
   const records = yield* Records
   const link = yield* SimulatedStore.link("discovery")
-  const call = <A>(operation: () => A) => Effect.timeout(link(Effect.sync(operation), (problem) => problem), 2500)
+  const call = <A>(operation: () => A) =>
+    Effect.timeout(link(Effect.sync(operation), (message) => new StoreError({ message })), 2500)
 
   const register = Effect.fnUntraced(function*(address: Address.Address, self?: Discovery.Self) {
     const ownKey = Symbol()
@@ -40,7 +45,7 @@ const make = Effect.gen(function*() {
     const others = Effect.gen(function*() {
       // Write before reading, so that one of two nodes that start together sees the other.
       yield* hasTried.await
-      if (!isListed) return yield* Effect.fail("the store does not answer")
+      if (!isListed) return yield* new StoreError({ message: "the store does not answer" })
       const entries = yield* call(() => [...records].filter(([key]) => key !== ownKey))
       for (const [key, { version }] of entries) {
         const known = seen.get(key)
