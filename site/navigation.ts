@@ -1,4 +1,5 @@
 /** The navigation of the site. The build fails if a document of `docs` is missing here. */
+import { addOns } from "./addOns.ts"
 
 export const repository = "https://github.com/effect-gossip/effect-gossip"
 
@@ -13,14 +14,12 @@ export interface Section {
   readonly pages: Readonly<Record<string, string>>
 }
 
-export const sections: ReadonlyArray<Section> = [
+export const librarySections: ReadonlyArray<Section> = [
   {
     title: "Start",
     pages: {
       "README.md": "Introduction",
       "docs/tutorial.md": "Tutorial",
-      "add-ons/promises/docs/existing-applications.md": "Use it without Effect",
-      "add-ons/services/docs/coming-from-redis.md": "Coming from Redis",
       "docs/how-it-works.md": "How it works",
       "examples/README.md": "Examples",
       "docs/README.md": "All guides"
@@ -33,17 +32,7 @@ export const sections: ReadonlyArray<Section> = [
       "docs/topics.md": "Send a message to all",
       "docs/replication.md": "Share flags and counters",
       "docs/presence.md": "Show who is online",
-      "add-ons/services/docs/rate-limits.md": "Limit requests",
-      "add-ons/services/docs/caches.md": "Keep caches fresh",
-      "add-ons/lease/docs/leases.md": "Run a job once",
       "docs/rpc.md": "Call another process"
-    }
-  },
-  {
-    title: "Actors",
-    pages: {
-      "add-ons/cluster/docs/actors.md": "Build durable actors",
-      "add-ons/cluster/docs/cluster.md": "Run Effect Cluster"
     }
   },
   {
@@ -74,13 +63,8 @@ export const sections: ReadonlyArray<Section> = [
       "docs/reference/topics.md": "Topics",
       "docs/reference/replication.md": "Maps and CRDTs",
       "docs/reference/presence.md": "Presence",
-      "add-ons/services/docs/reference/services.md": "Rate limits, caches and live queries",
-      "add-ons/lease/docs/reference/leases.md": "Leases",
       "docs/reference/rpc.md": "Calls",
-      "add-ons/cluster/docs/reference/actors.md": "Durable actors",
-      "add-ons/cluster/docs/reference/cluster.md": "Effect Cluster",
       "docs/reference/testing.md": "The simulator",
-      "add-ons/promises/docs/reference/promises.md": "The package with promises",
       "docs/reference/security.md": "Security",
       "docs/reference/problems.md": "Problems",
       "docs/reference/metrics.md": "Metrics"
@@ -96,7 +80,8 @@ export const sections: ReadonlyArray<Section> = [
       "docs/growth.md": "Large clusters",
       "docs/write-a-protocol.md": "Write a protocol",
       "docs/architecture.md": "Architecture",
-      "docs/effect-internals.md": "Details of Effect"
+      "docs/effect-internals.md": "Details of Effect",
+      "docs/maintaining.md": "Formats and releases"
     }
   },
   {
@@ -116,6 +101,8 @@ export const sections: ReadonlyArray<Section> = [
   }
 ]
 
+export const sections: ReadonlyArray<Section> = [...librarySections, ...addOns.sections]
+
 const readmes: Readonly<Record<string, string>> = {
   "README.md": "introduction.md",
   "docs/README.md": "guides.md",
@@ -127,4 +114,13 @@ const readmes: Readonly<Record<string, string>> = {
  * folder `reference` holds the API reference.
  */
 export const pageOf = (document: string): string =>
-  readmes[document] ?? document.replace(/^docs\/reference\//, "details/").replace(/^(docs|site\/pages)\//, "")
+  readmes[document] ?? document
+    .replace("docs/reference/", "details/")
+    .replace(/docs\/|^site\/pages\//, "")
+    .replace("README.md", "index.md")
+
+/** Returns the address of a section: `/effect-gossip/topics#unsubscribe` for `docs/topics.md#unsubscribe`. */
+export const addressOf = (section: string): string => {
+  const [document = "", anchor] = section.split("#")
+  return `${base}${pageOf(document).replace(/(index)?\.md$/, "")}#${anchor}`
+}

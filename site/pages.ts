@@ -1,6 +1,7 @@
 /** Copies the documents of the repository into one folder, from which VitePress builds the site. */
 import * as fs from "node:fs"
 import * as path from "node:path"
+import { hasAddOns } from "./addOns.ts"
 import { pageOf, repository, sections } from "./navigation.ts"
 import { modules, type PublicModule } from "./reference/modules.ts"
 
@@ -9,6 +10,12 @@ export const sourceFolder = path.join(root, "site/build/pages")
 export const referenceFolder = path.join(root, "site/build/reference")
 
 export const documents = ["site/pages/index.md", ...sections.flatMap(({ pages }) => Object.keys(pages))]
+
+/** Returns the files that match a pattern within the folders `docs` of the library and of the add-ons. */
+const findInDocs = (pattern: string): ReadonlyArray<string> =>
+  fs.globSync(`{.,add-ons,add-ons/*}/docs/${pattern}`, { cwd: root }).map((file) => file.replaceAll("\\", "/"))
+
+export const pictures = findInDocs("images/*")
 
 /**
  * Returns the anchor of the export that the text of a link names, such as `#api-options` for "`Topic.Options`". If the
@@ -33,11 +40,13 @@ const retarget = (document: string, link: string, text: string): string => {
   if (/^(\w+:|#|\/)/.test(link)) return link
   const [, target = "", anchor = ""] = /^([^#]*)(.*)$/.exec(link)!
   const file = path.posix.join(path.posix.dirname(document), target)
+  const inRepository = `${repository}/blob/main/${file}${anchor}`
+  if (!hasAddOns && file.startsWith("add-ons")) return inRepository
   if (!fs.existsSync(path.join(root, file))) throw new Error(`${document} links to ${link}, which does not exist`)
   const relative = (page: string) => `./${path.posix.relative(path.posix.dirname(pageOf(document)), page)}`
-  if (documents.includes(file) || file.startsWith("docs/images/")) return relative(pageOf(file)) + anchor
+  if (documents.includes(file) || pictures.includes(file)) return relative(pageOf(file)) + anchor
   const module = anchor === "" ? modules.find((module) => module.file === file) : undefined
-  if (module === undefined) return `${repository}/blob/main/${file}${anchor}`
+  if (module === undefined) return inRepository
   return relative(`reference/${module.name}.md`) + anchorOfExport(document, module, text)
 }
 
@@ -58,15 +67,16 @@ export const copyDocument = (document: string): void => {
 }
 
 /** Fails if the navigation leaves out one of the documents. */
-export const checkNavigation = (files = fs.globSync("docs/**/*.md", { cwd: root })): void => {
-  const missing = files.filter((file) => !documents.includes(file.replaceAll("\\", "/")))
-  if (missing.length > 0) throw new Error(`The navigation lacks ${missing.join(", ")}. Add it to site/navigation.ts`)
+export const checkNavigation = (files = findInDocs("**/*.md")): void => {
+  const missing = files.filter((file) => !documents.includes(file))
+  if (missing.length === 0) return
+  throw new Error(`The navigation lacks ${missing.join(", ")}. Add it to site/navigation.ts or to add-ons/site.json`)
 }
 
 export const collectPages = (): void => {
   fs.rmSync(sourceFolder, { recursive: true, force: true })
   for (const document of documents) copyDocument(document)
-  fs.cpSync(path.join(root, "docs/images"), path.join(sourceFolder, "images"), { recursive: true })
+  for (const picture of pictures) fs.cpSync(path.join(root, picture), path.join(sourceFolder, pageOf(picture)))
   fs.cpSync(path.join(root, "site/pages/public"), path.join(sourceFolder, "public"), { recursive: true })
   fs.cpSync(referenceFolder, path.join(sourceFolder, "reference"), { recursive: true })
 }

@@ -1,19 +1,24 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { type DefaultTheme, defineConfig } from "vitepress"
-import { base, pageOf, repository, sections } from "../navigation.ts"
-import { documents, root, sourceFolder } from "../pages.ts"
-import { forApplications, forExtensions, type ModuleGroup } from "../reference/modules.ts"
+import { addOns, hasAddOns } from "../addOns.ts"
+import { base, librarySections, pageOf, repository, type Section } from "../navigation.ts"
+import { documents, pictures, root, sourceFolder } from "../pages.ts"
+import { forApplications, forExtensions, type ModuleGroup, ofAddOns } from "../reference/modules.ts"
+import { searchOptions } from "../search.ts"
 import { markdown, slugify } from "./markdown.ts"
 
 type Item = DefaultTheme.SidebarItem
 
 // A group that can collapse needs a link. Otherwise VitePress nests two buttons, which confuses screen readers.
-const guides = sections.map(({ link, pages, title }): Item => ({
+const sectionLinks = ({ link, pages, title }: Section): Item => ({
   ...link === undefined ? {} : { link, collapsed: true },
   text: title,
   items: Object.entries(pages).map(([document, text]) => ({ text, link: `/${pageOf(document)}` }))
-}))
+})
+
+/** The add-ons have a sidebar of their own, so the library's navigation has only this link to them. */
+const linkToAddOns = hasAddOns ? [{ text: "Add-ons", link: "/add-ons/", activeMatch: "^/add-ons/" }] : []
 
 const moduleLinks = ({ modules }: ModuleGroup) =>
   modules.map(({ name }): Item => ({ text: name, link: `/reference/${name}` }))
@@ -29,7 +34,7 @@ const reference: Array<Item> = [
   {
     text: "For applications",
     link: "/reference/",
-    items: [...forApplications.slice(0, -1).flatMap(moduleLinks), collapsed("/reference/", forApplications.at(-1)!)]
+    items: forApplications.flatMap(moduleLinks)
   },
   {
     text: "For extensions",
@@ -37,10 +42,15 @@ const reference: Array<Item> = [
     items: forExtensions.map((group) => collapsed("/reference/extensions", group))
   }
 ]
+if (hasAddOns) {
+  const link = "/reference/add-ons"
+  reference.push({ text: "Add-ons", link, items: ofAddOns.map((group) => collapsed(link, group)) })
+}
 
 /** Selects the drawings that have no dark colours of their own. */
-const lightDrawings = fs.globSync(path.join(root, "docs/images/*.svg"))
-  .filter((file) => !fs.readFileSync(file, "utf8").includes("prefers-color-scheme"))
+const lightDrawings = pictures
+  .filter((file) => file.endsWith(".svg"))
+  .filter((file) => !fs.readFileSync(path.join(root, file), "utf8").includes("prefers-color-scheme"))
   .map((file) => `[src*="/${path.basename(file, "svg")}"]`)
 
 export default defineConfig({
@@ -67,7 +77,9 @@ export default defineConfig({
   transformPageData: (page) => {
     const document = documents.find((document) => pageOf(document) === page.relativePath)
     page.frontmatter["document"] = document
-    if (document === undefined) page.frontmatter = { pageClass: "reference", editLink: false, ...page.frontmatter }
+    if (document !== undefined) return
+    // in the API reference, the headings of level 4 are the members of an export
+    page.frontmatter = { pageClass: "reference", editLink: false, outline: [2, 4], ...page.frontmatter }
   },
   themeConfig: {
     logo: { src: "/logo.svg", alt: "" },
@@ -77,9 +89,14 @@ export default defineConfig({
       { text: "How it works", link: "/how-it-works" },
       { text: "Playground", link: "/playground" },
       { text: "API", link: "/reference/", activeMatch: "^/reference/" },
+      ...linkToAddOns,
       { text: "GitHub", link: repository }
     ],
-    sidebar: { "/reference/": reference, "/": guides },
+    sidebar: {
+      "/reference/": reference,
+      "/add-ons/": addOns.sections.map(sectionLinks),
+      "/": [...librarySections.map(sectionLinks), ...linkToAddOns.map((link) => ({ ...link, items: [] }))]
+    },
     outline: [2, 3],
     // the browser gets the text of this function, so it cannot use `repository`
     editLink: {
@@ -87,22 +104,6 @@ export default defineConfig({
         `https://github.com/effect-gossip/effect-gossip/edit/main/${frontmatter["document"]}`
     },
     footer: { message: "MIT licensed" },
-    search: {
-      provider: "local",
-      options: {
-        // the index needs no colours in code, and highlighting is slow
-        _render: (source, env, md) => md.render(source.replaceAll(/^```\w.*$/gm, "```"), env),
-        miniSearch: {
-          searchOptions: {
-            combineWith: "AND",
-            // "PFAIL" is not a misspelt "fail"
-            fuzzy: (term: string) => term.length > 6 && 0.2,
-            // headings count most, and the guides come first
-            boost: { title: 6, titles: 3, text: 1 },
-            boostDocument: (id: string) => id.includes("/decisions/") ? 0.2 : id.includes("/reference/") ? 0.6 : 1
-          }
-        }
-      }
-    }
+    search: { provider: "local", options: searchOptions }
   }
 })

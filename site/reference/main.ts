@@ -39,8 +39,8 @@ const app = await Application.bootstrapWithPlugins({
   excludeInternal: true,
   readme: "none",
   disableGit: true,
-  // without Git, `{path}` begins at the common folder of all modules
-  sourceLinkTemplate: `${repository}/blob/main/packages/{path}#L{line}`,
+  displayBasePath: root,
+  sourceLinkTemplate: `${repository}/blob/main/{path}#L{line}`,
   sort: ["source-order"],
   categoryOrder: ["services", "layers", "constructors", "options", "models", "*", "errors"],
   categorizeByGroup: false,

@@ -1,6 +1,7 @@
-/** Finds the public modules of the packages, and divides them into the two parts of the reference. */
+/** Finds the public modules of the packages, and divides them into the three parts of the reference. */
 import * as fs from "node:fs"
 import * as path from "node:path"
+import { addOns } from "../addOns.ts"
 
 const root = path.join(import.meta.dirname, "../..")
 
@@ -19,9 +20,12 @@ export interface ModuleGroup {
   readonly modules: ReadonlyArray<PublicModule>
 }
 
-const readPackage = (directory: string): ReadonlyArray<PublicModule> => {
-  const source = path.join(root, "packages", directory, "src")
-  const packageName: string = JSON.parse(fs.readFileSync(path.join(source, "../package.json"), "utf8")).name
+const packageNameOf = (folder: string): string =>
+  JSON.parse(fs.readFileSync(path.join(root, folder, "package.json"), "utf8")).name
+
+const readPackage = (folder: string): ReadonlyArray<PublicModule> => {
+  const source = path.join(root, folder, "src")
+  const packageName = packageNameOf(folder)
   const index = fs.readFileSync(path.join(source, "index.ts"), "utf8")
   // the names of modules start with a capital letter, unlike `index.ts` and `testing.ts`
   const files = fs.readdirSync(source, { recursive: true, encoding: "utf8" }).map((file) => file.replaceAll("\\", "/"))
@@ -30,39 +34,16 @@ const readPackage = (directory: string): ReadonlyArray<PublicModule> => {
     const statement = index.includes(`"./${file}"`)
       ? `import { ${name} } from "${packageName}"`
       : `import * as ${name} from "${packageName}/${file.replace(/\.ts$/, "")}"`
-    return { name, packageName, file: path.posix.join("packages", directory, "src", file), statement }
+    return { name, packageName, file: path.posix.join(folder, "src", file), statement }
   })
 }
 
-/** The package `promises` exports names instead of modules, so each page shows the name that users import first. */
-const promises: ReadonlyArray<PublicModule> = [
-  { name: "Join", file: "Join", imported: "{ join }", subpath: "" },
-  { name: "GossipNode", file: "GossipNode", imported: "type { GossipNode }", subpath: "" },
-  { name: "GossipError", file: "GossipError", imported: "{ GossipError }", subpath: "" },
-  { name: "SocketIo", file: "socket.io", imported: "{ createAdapter }", subpath: "/socket.io" },
-  { name: "FastifyRateLimit", file: "fastify-rate-limit", imported: "{ createStore }", subpath: "/fastify-rate-limit" },
-  { name: "Simulate", file: "testing", imported: "{ simulate }", subpath: "/testing" }
-].map(({ file, imported, name, subpath }) => ({
-  name,
-  packageName: "@effect-gossip/promises",
-  file: `add-ons/promises/src/${file}.ts`,
-  statement: `import ${imported} from "@effect-gossip/promises${subpath}"`
-}))
-
-export const modules: ReadonlyArray<PublicModule> = [
-  "core",
-  "lease",
-  "node",
-  "transport-udp",
-  "cluster",
-  "services",
-  "dashboard",
-  "testkit"
-].flatMap(readPackage).concat(promises)
+const libraryModules = ["core", "node", "transport-udp", "dashboard", "testkit"]
+  .flatMap((name) => readPackage(`packages/${name}`))
 
 const named = (...names: ReadonlyArray<string>): ReadonlyArray<PublicModule> =>
   names.map((name) => {
-    const module = modules.find((module) => module.name === name)
+    const module = libraryModules.find((module) => module.name === name)
     if (module === undefined) throw new Error(`The reference lists the module ${name}, which does not exist`)
     return module
   })
@@ -70,22 +51,24 @@ const named = (...names: ReadonlyArray<string>): ReadonlyArray<PublicModule> =>
 /** The first part: the modules that most applications need. */
 export const forApplications: ReadonlyArray<ModuleGroup> = [
   { title: "Run a node", modules: named("NodeGossip", "Membership", "Metadata") },
-  { title: "Send and share", modules: named("Topic", "ReplicatedMap", "ReplicatedCrdt", "Crdt", "Presence") },
-  { title: "Divide the work", modules: named("Lease", "LeaseNode", "MemberRpc") },
-  { title: "Run actors", modules: named("DurableEntity", "EntityStore", "GossipCluster") },
-  { title: "Test", modules: named("Simulation", "Vitest", "TestNodes", "ClusterTest", "EntityTest") },
-  {
-    title: "Effect's services",
-    modules: modules.filter(({ packageName }) => packageName === "@effect-gossip/services")
-  },
-  { title: "Without Effect", modules: promises }
+  { title: "Send messages", modules: named("Topic", "MemberRpc") },
+  { title: "Share data", modules: named("ReplicatedMap", "ReplicatedCrdt", "Crdt", "Presence") },
+  { title: "Test", modules: named("Simulation", "Vitest", "TestNodes") }
 ]
 
 /** Returns the package of a module, and in `core` also its folder: `node`, `core`, `core/broadcast`. */
 const folderOf = ({ file }: PublicModule): string => path.posix.dirname(file).replace(/^packages\/|\/src/g, "")
 
-const others = modules.filter((module) => !forApplications.some((group) => group.modules.includes(module)))
+const others = libraryModules.filter((module) => !forApplications.some((group) => group.modules.includes(module)))
 
-/** The second part: all other modules, by folder. */
+/** The second part: all other modules of the library, by folder. */
 export const forExtensions: ReadonlyArray<ModuleGroup> = [...Map.groupBy(others, folderOf)]
   .map(([title, modules]) => ({ title, modules }))
+
+/** The third part: the modules of the add-ons, by package. */
+export const ofAddOns: ReadonlyArray<ModuleGroup> = addOns.packages.map(({ folder, modules, title }) => ({
+  title,
+  modules: modules?.map((module) => ({ ...module, packageName: packageNameOf(folder) })) ?? readPackage(folder)
+}))
+
+export const modules: ReadonlyArray<PublicModule> = [...libraryModules, ...ofAddOns.flatMap((group) => group.modules)]

@@ -2,7 +2,8 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 import type { ProjectReflection } from "typedoc"
-import { forApplications, forExtensions, type ModuleGroup } from "./modules.ts"
+import { hasAddOns } from "../addOns.ts"
+import { forApplications, forExtensions, type ModuleGroup, ofAddOns } from "./modules.ts"
 
 export const writeOverviews = (project: ProjectReflection, folder: string): void => {
   const purposeOf = (name: string): string => {
@@ -26,7 +27,7 @@ export const writeOverviews = (project: ProjectReflection, folder: string): void
   write(
     "index.md",
     "Reference for applications",
-    "Most applications need only these modules. [The second part](extensions.md) of the reference has all others.",
+    "Most applications need only these modules. [The second part](extensions.md) has the rest of the library.",
     forApplications
   )
   write(
@@ -36,4 +37,12 @@ export const writeOverviews = (project: ProjectReflection, folder: string): void
       "are here too. For an application, begin with [the first part](index.md).",
     forExtensions
   )
+  if (hasAddOns) {
+    write(
+      "add-ons.md",
+      "Reference of the add-ons",
+      "[The add-ons](../add-ons/index.md) are separate packages, which build on [the library](index.md).",
+      ofAddOns
+    )
+  }
 }

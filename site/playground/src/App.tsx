@@ -13,6 +13,9 @@ const speeds = [["½×", 0.5], ["1×", 1], ["4×", 4]] as const
 
 const views = [["Spread a message", "spread"], ["Detect a crash", "crash"]] as const
 
+/** The site shows the playground in a frame. The site has a header, so the playground then leaves out its own. */
+const isEmbedded = window.parent !== window
+
 const usePlayer = (scenario: Scenario.Scenario, speed: number) => {
   const player = useRef<Player>(null)
   const [latest, setLatest] = useState<{ readonly scenario: Scenario.Scenario; readonly played: Played }>()
@@ -74,23 +77,27 @@ export const App = () => {
     player.current!.nextRound()
   }
 
+  const actions = (
+    <div className="actions">
+      <button type="button" disabled={steps.length === 0} onClick={() => start({ settings, steps })}>Replay</button>
+      <button type="button" onClick={() => reset(settings)}>Reset</button>
+      <CopyLink />
+    </div>
+  )
+
   return (
     <>
-      <header className="top">
-        <div className="bar">
-          <Logo />
-          <h1>
-            <span className="product">effect-gossip</span>Playground
-          </h1>
-          <div className="actions">
-            <button type="button" disabled={steps.length === 0} onClick={() => start({ settings, steps })}>
-              Replay
-            </button>
-            <button type="button" onClick={() => reset(settings)}>Reset</button>
-            <CopyLink />
+      {!isEmbedded && (
+        <header className="top">
+          <div className="bar">
+            <Logo />
+            <h1>
+              <span className="product">effect-gossip</span>Playground
+            </h1>
+            {actions}
           </div>
-        </div>
-      </header>
+        </header>
+      )}
       <main>
         <div className="intro">
           <Choice
@@ -104,6 +111,7 @@ export const App = () => {
               ? "Crash one, and watch the others find out."
               : "Publish a message, and watch it spread."}
           </p>
+          {isEmbedded && actions}
         </div>
         <div className="grid">
           <SettingsForm settings={settings} onChange={adjust} />

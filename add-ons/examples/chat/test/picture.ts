@@ -1,7 +1,4 @@
-/**
- * Takes the pictures of the chat's README and of the guide. It runs the chat with some users, and kills one process
- * between the two.
- */
+/** Takes the pictures of the chat's README. It runs the chat with some users. */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, Random } from "effect"
@@ -25,12 +22,12 @@ const chatAs = (user: string, url: string) =>
     }
   }).pipe(Effect.scoped, Effect.forever, Effect.ignore)
 
-const save = Effect.fnUntraced(function*(page: Page, name: string, colorScheme: "light" | "dark", height?: number) {
-  const path = Path.join(import.meta.dirname, "../../../../docs/images", name)
+const save = Effect.fnUntraced(function*(page: Page, name: string, colorScheme: "light" | "dark", height: number) {
+  const path = Path.join(import.meta.dirname, "../images", name)
   yield* Effect.promise(async () => {
     await page.emulateMedia({ colorScheme })
-    const clip = height === undefined ? {} : { clip: { x: 0, y: 0, width: page.viewportSize()!.width, height } }
-    await page.screenshot({ path, fullPage: true, ...clip })
+    const clip = { x: 0, y: 0, width: page.viewportSize()!.width, height }
+    await page.screenshot({ path, fullPage: true, clip })
   })
   yield* Console.log(path)
 })
@@ -40,7 +37,7 @@ const endOf = (page: Page, name: string) =>
   Effect.map(Effect.promise(() => page.getByRole("region", { name }).boundingBox()), (box) => box!.y + box!.height + 15)
 
 Effect.gen(function*() {
-  yield* Console.log("This takes about two minutes.")
+  yield* Console.log("This takes about a minute.")
   const { dashboard, nodes } = yield* startChat
   const browser = yield* launchBrowser
   const page = yield* Effect.promise(() =>
@@ -57,13 +54,4 @@ Effect.gen(function*() {
   const height = yield* endOf(page, "Shards")
   yield* save(page, "dashboard.png", "light", height)
   yield* save(page, "dashboard-dark.png", "dark", height)
-
-  process.kill(nodes[1]!.pid, "SIGKILL")
-  yield* Effect.promise(async () => {
-    const shards = page.getByRole("region", { name: "Shards" })
-    await shards.getByText("No known host").waitFor()
-    await shards.getByText("No known host").waitFor({ state: "detached" })
-  })
-  yield* Effect.sleep("5 seconds")
-  yield* save(page, "dashboard-crash.png", "light")
 }).pipe(Effect.scoped, Effect.provide(NodeServices.layer), NodeRuntime.runMain)

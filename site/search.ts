@@ -1,0 +1,86 @@
+/**
+ * Configures the search.
+ *
+ * The guides use one term for one thing, but a newcomer does not know our terms yet. For example, somebody who searches
+ * for "ttl" needs the section "Let entries expire". So a section can have keywords, which only the search sees.
+ */
+import type { DefaultTheme } from "vitepress"
+import { addOns } from "./addOns.ts"
+import { addressOf } from "./navigation.ts"
+
+/** The words that should lead to a section, by the document and the anchor of that section. */
+export type Keywords = Readonly<Record<string, ReadonlyArray<string>>>
+
+// The search matches the beginning of a word, so a plural also covers its singular.
+export const keywords: Keywords = {
+  "README.md#install": ["installation", "setup", "requirements"],
+  "README.md#a-first-cluster": ["getting started", "quickstart", "quick start", "hello world"],
+  "README.md#does-it-fit": ["limitations", "use cases", "trade-offs", "consensus", "raft", "paxos"],
+  "docs/changing-schemas.md#change-a-schema": ["schema evolution", "versioning", "backwards compatibility"],
+  "docs/concepts.md#cap": ["eventual consistency", "strong consistency", "cap theorem"],
+  "docs/concepts.md#malicious-nodes": ["byzantine"],
+  "docs/concepts.md#rumor-mongering": ["rumours"],
+  "docs/concepts.md#wrong-clocks": ["clock skew", "clock drift", "ntp"],
+  "docs/deploying.md#choose-the-discovery": ["service discovery", "bootstrap"],
+  "docs/deploying.md#kubernetes": ["k8s"],
+  "docs/deploying.md#platforms-that-cannot-work": ["serverless", "lambda"],
+  "docs/fault-search.md#run-a-search": ["chaos testing", "fuzzing", "fault injection", "jepsen"],
+  "docs/growth.md#costs-in-large-and-old-clusters": ["scaling", "scalability", "bandwidth", "overhead"],
+  "docs/growth.md#measure-on-your-own-machine": ["performance", "benchmarks", "throughput"],
+  "docs/membership.md#divide-work-among-the-members": ["consistent hashing", "hash ring", "load balancing"],
+  "docs/membership.md#tell-the-other-members-about-this-process": ["node tags", "node labels", "roles"],
+  "docs/operations.md#add-health-checks": ["healthchecks", "liveness"],
+  "docs/operations.md#collect-the-logs": ["logging"],
+  "docs/operations.md#stop-a-process-gracefully": ["graceful shutdown", "sigterm"],
+  "docs/operations.md#upgrades": ["rolling updates", "zero downtime"],
+  "docs/reference/configuration.md#options-and-variables": ["env vars", "environment variables"],
+  "docs/reference/topics.md#guarantees": ["at least once", "at most once", "exactly once", "deduplication"],
+  "docs/reference/topics.md#when-publish-waits": ["backpressure", "back pressure", "flow control"],
+  "docs/replication.md#share-data-between-processes": ["key value store", "kv", "distributed map", "shared state"],
+  "docs/replication.md#why-it-works": ["conflict resolution", "last write wins", "lww"],
+  "docs/replication.md#let-entries-expire": ["ttl", "time to live", "expiry", "expiration"],
+  "docs/replication.md#know-what-happens-in-a-partition": ["split brain", "netsplit", "network partition"],
+  "docs/replication.md#keep-the-data-on-disk": ["persistence", "durability"],
+  "docs/rpc.md#call-another-process": ["rpc", "request response", "request reply", "unicast"],
+  "docs/security.md#set-up-a-cluster-key": ["encryption", "authentication", "password", "shared secret"],
+  "docs/security.md#tls": ["ssl", "mtls"],
+  "docs/status.md#see-the-cluster": ["monitoring", "observability"],
+  "docs/status.md#the-dashboard": ["admin ui", "gui"],
+  "docs/testing.md#write-a-first-test": ["unit tests", "integration tests", "mocking"],
+  "docs/topics.md#send-a-message-to-all-processes": ["pubsub", "pub/sub", "event bus", "message bus", "multicast"],
+  "docs/troubleshooting.md#troubleshooting": ["debugging", "faq"],
+  "docs/troubleshooting.md#running-processes-are-declared-dead": ["flapping", "false positives"],
+  "docs/write-a-protocol.md#write-a-protocol": ["custom protocols", "plugins"],
+  "docs/write-a-protocol.md#write-a-transport": ["custom transports", "pluggable transports"],
+  ...addOns.keywords
+}
+
+const keywordsByAddress = new Map(Object.entries(keywords).map(([section, words]) => [addressOf(section), words]))
+
+const miniSearch = {
+  options: {
+    fields: ["title", "titles", "text", "keywords"],
+    // The browser gets only the text of each function. This one can use a variable, because only the build calls it.
+    extractField: (section: Record<string, any>, field: string) =>
+      field === "keywords" ? keywordsByAddress.get(section["id"]) : section[field]
+  },
+  searchOptions: {
+    combineWith: "AND" as const,
+    // a section must contain each word of the query, so drop the filler words of "how do I deploy"
+    processTerm: (term: string) => !/^(a|an|the|how|do|i|to|my)$/i.test(term) && term.toLowerCase(),
+    // "PFAIL" is not a misspelt "fail"
+    fuzzy: (term: string) => term.length > 6 && 0.2,
+    // keywords and headings count most, and the guides come first
+    boost: { keywords: 14, title: 6, titles: 3, text: 1 },
+    boostDocument: (id: string) => {
+      if (id.includes("/decisions/")) return 0.2
+      return id.includes("/reference/") ? 0.6 : 1
+    }
+  }
+}
+
+export const searchOptions: DefaultTheme.LocalSearchOptions = {
+  // the index needs no colours in code, and highlighting is slow
+  _render: (source, env, md) => md.render(source.replaceAll(/^```\w.*$/gm, "```"), env),
+  miniSearch
+}
