@@ -8,9 +8,11 @@ import type { AddressInfo } from "node:net"
 import * as path from "node:path"
 import { afterAll, assert, beforeAll, describe, it } from "vitest"
 import { hasBrowser, launchBrowser } from "../tests/support/browser.ts"
-import { base, repository } from "./navigation.ts"
+import { hasAddOns } from "./addOns.ts"
+import { addressOf, base, repository } from "./navigation.ts"
 import { checkNavigation, root } from "./pages.ts"
 import { modules } from "./reference/modules.ts"
+import { keywords } from "./search.ts"
 
 const folder = path.join(root, "build/site")
 
@@ -46,9 +48,11 @@ describe("the files of the site", () => {
   it("link to the repository for files outside of the site", () => {
     const prefix = `${repository}/blob/main/`
     const sources = links.filter(({ url }) => url.href.startsWith(prefix))
-    const dead = sources.filter(({ url }) =>
-      !fs.existsSync(path.join(root, url.href.slice(prefix.length).split("#")[0]!))
-    )
+    const dead = sources.filter(({ url }) => {
+      const file = url.href.slice(prefix.length).split("#")[0]!
+      const isRemoved = !hasAddOns && file.startsWith("add-ons")
+      return !isRemoved && !fs.existsSync(path.join(root, file))
+    })
     assert.include(sources.map(print), `architecture.html: ${prefix}packages/core/src/node/README.md`)
     assert.deepStrictEqual(dead.map(print), [])
   })
@@ -66,11 +70,16 @@ describe("the files of the site", () => {
   })
 
   it("list each module in exactly one part of the reference", () => {
-    const [first, second] = ["index", "extensions"].map((part): ReadonlyArray<string> =>
-      read(`reference/${part}.html`).match(/(?<=<td><a href="[^"]+">)\w+/g) ?? []
-    )
-    assert.includeMembers([...first!], ["NodeGossip", "Topic", "GossipRateLimiter"])
-    assert.sameMembers([...first!, ...second!], modules.map(({ name }) => name))
+    const listedIn = (part: string) => [...read(`reference/${part}.html`).match(/(?<=<td><a href="[^"]+">)\w+/g) ?? []]
+    const namesIn = (folder: string) => modules.filter(({ file }) => file.startsWith(folder)).map(({ name }) => name)
+    assert.includeMembers(listedIn("index"), ["NodeGossip", "Topic"])
+    assert.sameMembers([...listedIn("index"), ...listedIn("extensions")], namesIn("packages/"))
+    if (hasAddOns) assert.sameMembers(listedIn("add-ons"), namesIn("add-ons/"))
+  })
+
+  it("have a reference for each add-on", () => {
+    const sources = fs.globSync("add-ons/*/src", { cwd: root })
+    assert.deepStrictEqual(sources.filter((source) => !modules.some(({ file }) => file.startsWith(source))), [])
   })
 
   it("are not built if the navigation lacks a document", () => {
@@ -138,8 +147,80 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
       await page.getByRole("heading", { level: 1, name: "NodeGossip" }).waitFor()
     }))
 
-  it("shows the playground", () =>
-    visit("playground", (page) => page.frameLocator("iframe").getByRole("heading", { name: "Playground" }).waitFor()))
+  /** Returns the addresses of the first three results. The search must be open. */
+  const search = async (page: Page, query: string) => {
+    const results = page.locator("a.result")
+    await page.getByRole("searchbox").fill("")
+    await results.first().waitFor({ state: "detached" })
+    await page.getByRole("searchbox").fill(query)
+    await results.first().waitFor({ timeout: 20_000 }).catch(() => assert.fail(`"${query}" has no result`))
+    return results.evaluateAll((links) => links.slice(0, 3).map((link) => link.getAttribute("href")))
+  }
+
+  it("finds the words of a newcomer", () =>
+    visit("", async (page) => {
+      await page.getByRole("button", { name: "Search" }).click()
+      const firstResults = {
+        "custom transport": "write-a-protocol#write-a-transport",
+        "split brain": "replication#know-what-happens-in-a-partition",
+        ttl: "replication#let-entries-expire",
+        "how do I rotate my key": "security#rotate-the-key"
+      }
+      for (const [query, section] of Object.entries(firstResults)) {
+        const [first] = await search(page, query)
+        assert.strictEqual(first, base + section, query)
+      }
+    }))
+
+  // this test also notices if the heading of such a section changes
+  it("finds each section that has keywords", () =>
+    visit("", async (page) => {
+      await page.getByRole("button", { name: "Search" }).click()
+      const missed: Array<string> = []
+      for (const [section, [keyword = ""]] of Object.entries(keywords)) {
+        const results = await search(page, keyword)
+        if (!results.includes(addressOf(section))) missed.push(`"${keyword}" does not find ${section}`)
+      }
+      assert.deepStrictEqual(missed, [])
+    }), 180_000)
+
+  for (const [module, methods] of Object.entries({ ReplicatedMap: ["get", "set"], Membership: ["members", "join"] })) {
+    it(`lists the methods of ${module} in the outline`, () =>
+      visit(`reference/${module}`, async (page) => {
+        const outline = page.getByRole("navigation", { name: "On this page" }).getByRole("link")
+        await outline.first().waitFor()
+        const titles = await outline.allInnerTexts()
+        assert.includeMembers(titles, methods)
+        for (const title of ["Properties", "Type Parameters", "_tag"]) assert.notInclude(titles, title)
+      }))
+  }
+
+  it("shows the playground below one header, with all its buttons", () =>
+    visit("playground", async (page) => {
+      const playground = page.frameLocator("iframe")
+      for (const name of ["Publish a message", "Replay", "Reset", "Copy link"]) {
+        await playground.getByRole("button", { name }).waitFor()
+      }
+      assert.strictEqual(await page.getByRole("banner").count(), 1)
+      assert.strictEqual(await playground.getByRole("banner").count(), 0)
+    }))
+
+  for (const address of ["", "introduction"]) {
+    it(`/${address} shows pictures of the playground and the dashboard`, () =>
+      visit(address, async (page) => {
+        for (const name of ["The playground", "The dashboard"]) {
+          await page.getByRole("img", { name }).evaluate((picture: HTMLImageElement) => picture.decode())
+        }
+      }))
+  }
+
+  it("shows the tests of a guarantee only after a click", () =>
+    visit("details/topics", async (page) => {
+      const tests = page.locator("main a[href$='.test.ts']:visible")
+      assert.strictEqual(await tests.count(), 0)
+      await page.locator("main summary").first().click()
+      await tests.first().waitFor()
+    }))
 
   it("draws the diagrams", () =>
     visit("concepts", (page) => page.locator(".diagram svg text", { hasText: "MEET" }).first().waitFor()))

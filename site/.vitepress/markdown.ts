@@ -25,11 +25,27 @@ const drawDiagram = (source: string): string => {
 export const slugify = (heading: string): string =>
   heading.toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-")
 
+/** Whether a signature in the API reference belongs to a function, an effect or a stream, as opposed to plain data. */
+const isMethod = (signature: string): boolean => /=(&gt;|\\?>)|\*\*\??(\(|&lt;)|`(Effect|Stream)`/.test(signature)
+
 export const markdown: MarkdownOptions = {
   theme: { light: "github-light-high-contrast", dark: "github-dark-default" },
   attrs: { disable: true },
   anchor: { slugify },
-  config: ({ renderer: { rules } }) => {
+  config: ({ core, renderer: { rules } }) => {
+    // of the members of an export, the outline lists only the methods, because the fields would push them out of sight
+    core.ruler.push("outline", ({ tokens }) => {
+      for (const [index, token] of tokens.entries()) {
+        if (token.type !== "heading_open" || token.tag !== "h4") continue
+        // a heading has three tokens, and the signature is the first text after them
+        const signature = tokens.slice(index + 3, index + 9).find(({ type }) => type === "inline")?.content ?? ""
+        const isMember = /^[a-z]/.test(tokens[index + 1]!.content)
+        const isListed = isMember && (isMethod(signature) || signature === "Call Signature")
+        if (isMember) token.attrJoin("class", "member")
+        if (!isListed) token.attrJoin("class", "ignore-header")
+      }
+    })
+
     const { code_inline: code, fence } = rules
     rules.fence = (tokens, index, ...rest) => {
       const token = tokens[index]!

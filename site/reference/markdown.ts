@@ -45,11 +45,21 @@ class CompactTheme extends MarkdownTheme {
   }
 }
 
+/**
+ * Removes the headings "Properties" and "Methods", and raises the headings below them by one level. The outline can then
+ * show `get` directly below `ReplicatedMap`.
+ */
+const raiseMembers = (page: string): string =>
+  page.split(/^(?=#{1,4} )/m).map((section) => {
+    const members = /^#### (?:Properties|Methods)\n([^]*)/.exec(section)?.[1]
+    return members?.replaceAll(/^#####/gm, "####") ?? section
+  }).join("")
+
 export const useMarkdown = ({ renderer }: Application): void => {
   renderer.defineTheme("compact", CompactTheme)
   renderer.on(PageEvent.END, (page) => {
     const module = modules.find(({ name }) => name === page.model.name)
     if (module === undefined) return
-    page.contents = page.contents!.replace("\n", `\n\n\`\`\`ts\n${module.statement}\n\`\`\`\n`)
+    page.contents = raiseMembers(page.contents!).replace("\n", `\n\n\`\`\`ts\n${module.statement}\n\`\`\`\n`)
   })
 }
