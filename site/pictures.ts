@@ -24,7 +24,6 @@ const openPage = Effect.gen(function*() {
   const page = yield* Effect.promise(() =>
     browser.newPage({ viewport: desktop, deviceScaleFactor: 2, reducedMotion: "reduce", locale: "en-GB" })
   )
-  page.setDefaultTimeout(120_000)
   yield* Effect.promise(() =>
     page.addInitScript((base64) => {
       const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0))
@@ -65,11 +64,13 @@ const playground = Effect.gen(function*() {
     await page.addInitScript("performance.now = () => 0")
     await page.goto(`${pathToFileURL(file)}#nodes=50&seed=2&steps=0.publish.0`)
     await page.getByRole("toolbar").waitFor()
-    for (let round = 0; round <= 6; round++) {
-      await press(page, "Next round")
-      await page.getByText(`${round}.5 s`, { exact: true }).waitFor()
-    }
     const cluster = region(page, "Cluster")
+    const clock = cluster.locator("time")
+    for (let round = 0; round <= 6; round++) {
+      const before = await clock.innerText()
+      await press(page, "Next round")
+      await clock.filter({ hasNotText: before }).waitFor()
+    }
     await save(page, "playground", desktop, page.getByRole("banner"), cluster)
     await save(page, "playground-phone", phone, cluster, cluster)
   })

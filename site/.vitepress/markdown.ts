@@ -39,7 +39,7 @@ export const markdown: MarkdownOptions = {
         if (token.type !== "heading_open" || token.tag !== "h4") continue
         // a heading has three tokens, and the signature is the first text after them
         const signature = tokens.slice(index + 3, index + 9).find(({ type }) => type === "inline")?.content ?? ""
-        const isMember = /^[a-z]/.test(tokens[index + 1]!.content)
+        const isMember = !/^[A-Z]/.test(tokens[index + 1]!.content)
         const isListed = isMember && (isMethod(signature) || signature === "Call Signature")
         if (isMember) token.attrJoin("class", "member")
         if (!isListed) token.attrJoin("class", "ignore-header")
