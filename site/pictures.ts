@@ -13,7 +13,7 @@ import { launchBrowser } from "../tests/support/browser.ts"
 import { startDevCluster } from "../tests/support/devCluster.ts"
 import { root, run } from "../tests/support/processes.ts"
 
-const desktop = { width: 1120, height: 1400 }
+const desktop = { width: 1220, height: 1400 }
 const phone = { width: 390, height: 1400 }
 
 /** The font of the site. With it, the pictures do not depend on the fonts of the machine. */
@@ -30,6 +30,7 @@ const openPage = Effect.gen(function*() {
       document.fonts.add(new FontFace("Inter", bytes, { weight: "100 900" }))
     }, fs.readFileSync(font, "base64"))
   )
+  page.setDefaultTimeout(90_000)
   return page
 })
 

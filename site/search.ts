@@ -43,6 +43,7 @@ export const keywords: Keywords = {
   "docs/replication.md#keep-the-data-on-disk": ["persistence", "durability"],
   "docs/rpc.md#call-another-process": ["rpc", "request response", "request reply", "unicast"],
   "docs/security.md#set-up-a-cluster-key": ["encryption", "authentication", "password", "shared secret"],
+  "docs/security.md#rotate-the-key": ["key rotation", "rotate secrets"],
   "docs/security.md#tls": ["ssl", "mtls"],
   "docs/status.md#see-the-cluster": ["monitoring", "observability"],
   "docs/status.md#the-dashboard": ["admin ui", "gui"],

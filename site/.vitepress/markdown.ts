@@ -26,7 +26,7 @@ export const slugify = (heading: string): string =>
   heading.toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-")
 
 /** Whether a signature in the API reference belongs to a function, an effect or a stream, as opposed to plain data. */
-const isMethod = (signature: string): boolean => /=(&gt;|\\?>)|\*\*\??(\(|&lt;)|`(Effect|Stream)`/.test(signature)
+const isMethod = (signature: string): boolean => /=(&gt;|\\?>)|\*\*\??(\(|&lt;)|\b(Effect|Stream)`/.test(signature)
 
 export const markdown: MarkdownOptions = {
   theme: { light: "github-light-high-contrast", dark: "github-dark-default" },

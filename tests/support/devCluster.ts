@@ -3,7 +3,8 @@ import * as Path from "node:path"
 import { root, start } from "./processes.ts"
 
 const Ready = Schema.fromJsonString(Schema.Struct({
-  url: Schema.String,
+  /** Absent if the program serves no HTTP. */
+  url: Schema.optionalKey(Schema.String),
   dashboard: Schema.String,
   nodes: Schema.Array(Schema.Struct({ name: Schema.String, pid: Schema.Int, url: Schema.optionalKey(Schema.String) }))
 }))
