@@ -190,7 +190,8 @@ export const make: Effect.Effect<Discovery["Service"], never, LeaseStore> = Leas
  *
  * Each node writes its address once a second, and deletes it when it stops. If the store lists running nodes that have
  * been ready, a new node is not ready until it has synced with one of them. If all listed nodes have crashed, a new
- * node needs up to 7 s to see that nobody renews their records.
+ * node needs up to 7 s to see that nobody renews their records. If they crash while the new node is already trying to
+ * reach them, it can need about 10 s to become ready.
  *
  * @category layers
  * @since 0.1.0

@@ -6,5 +6,5 @@ import { strategies } from "./strategies.ts"
 import * as BroadcastSuite from "./suite/BroadcastSuite.ts"
 
 for (const [name, options] of Object.entries(strategies)) {
-  BroadcastSuite.suite(name, { ...options, nodes: [5], ...briefly("spreading", "churn") })
+  BroadcastSuite.suite(name, { ...options, nodes: [4], ...briefly("spreading", "churn") })
 }

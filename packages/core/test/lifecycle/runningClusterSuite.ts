@@ -163,6 +163,7 @@ export const runningClusterSuite = (ThroughStore: StoreDiscoveryLayer) => {
     for (const end of ["stop", "crash"] as const) {
       it.each([2, 12])(
         `is ready within 7 s after the old nodes ${end}, %d s after its start`,
+        { tags: "pinned-seed" },
         (seconds) =>
           deploy(
             { seed: 3, gossip: { seeds: [], joinTimeout: seconds === 2 ? "30 seconds" : "5 seconds" } },

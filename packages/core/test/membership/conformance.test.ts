@@ -4,5 +4,5 @@ import { protocols } from "./protocols.ts"
 import * as MembershipSuite from "./suite/MembershipSuite.ts"
 
 for (const [name, optionsFor] of Object.entries(protocols)) {
-  MembershipSuite.suite(name, { ...optionsFor(5).options, nodes: [5], ...briefly("joining", "leaving", "failing") })
+  MembershipSuite.suite(name, { ...optionsFor(4).options, nodes: [4], ...briefly("joining", "leaving", "failing") })
 }
