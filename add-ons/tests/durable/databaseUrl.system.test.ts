@@ -2,11 +2,11 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, Schedule } from "effect"
-import * as Fs from "node:fs"
-import { type Child, root, startCommand } from "../../../tests/support/processes.ts"
+import { read } from "../../../tests/support/layout.ts"
+import { type Child, startCommand } from "../../../tests/support/processes.ts"
 import * as Postgres from "../servers/postgres.ts"
 
-const program = /^```ts.*\n([^]*?)^```/m.exec(Fs.readFileSync(`${root}/docs/actors.md`, "utf8"))![1]!
+const program = /^```ts.*\n([^]*?)^```/m.exec(read("add-ons/cluster/docs/actors.md"))![1]!
 
 const likesOf = Effect.fnUntraced(function*(child: Child) {
   const [, likes] = yield* child.wrote(/likes of post-7: (\d+)/)
@@ -25,7 +25,10 @@ it.live.skipIf(Postgres.isSkipped)(
         GOSSIP_KEYS: btoa("k".repeat(32)),
         GOSSIP_DATABASE_URL: `postgres://bench@127.0.0.1:${server.port}/postgres`
       }
-      const launch = startCommand(process.execPath, ["--input-type=module-typescript", "--eval", program], { env })
+      const launch = startCommand(process.execPath, ["--input-type=module-typescript", "--eval", program], {
+        cwd: import.meta.dirname,
+        env
+      })
       const awaitSession = (condition: string) =>
         Effect.repeat(server.psql(`SELECT count(*) FROM pg_stat_activity WHERE ${condition}`), {
           until: (count) => Number(count) > 0,

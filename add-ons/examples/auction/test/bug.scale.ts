@@ -8,8 +8,8 @@ const readme = fs.readFileSync(path.join(root, "add-ons/examples/auction/README.
 const shown = (pattern: RegExp) => pattern.exec(readme)?.[1] ?? assert.fail(`the README lacks ${pattern}`)
 
 it("the search finds the bug of the README", () => {
-  // the copy must be below `examples`, to find its packages
-  const build = path.join(root, "examples/build")
+  // the copy must be below `add-ons`, to find its packages
+  const build = path.join(root, "add-ons/build")
   fs.mkdirSync(build, { recursive: true })
   const cwd = fs.mkdtempSync(path.join(build, "auction-"))
   onTestFinished(() => fs.rmSync(cwd, { recursive: true }))

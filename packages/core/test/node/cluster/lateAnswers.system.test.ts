@@ -7,9 +7,9 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 
 /** Injects the faults, 5 s apart, and watches all nodes for some seconds after the last one. */
-const observe = (faults: ReadonlyArray<Fault.Fault>, seconds: number) =>
+const observe = (faults: ReadonlyArray<Fault.Fault>, seconds: number, nodes = 12) =>
   Simulation.runUnsafe(
-    { nodes: 12, seed: 1 },
+    { nodes, seed: 1 },
     (sim) => Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
       for (const fault of faults) {
@@ -37,6 +37,10 @@ describe("the problem BlockedUdp", () => {
       assert.deepStrictEqual(observe([Fault.link(["n9", "n10", "n11"], { latency })], 30).reporters, [])
     })
   }
+
+  it("is not reported if an ack arrives after two newer checks of its path have begun", () => {
+    assert.deepStrictEqual(observe([Fault.link(["n1"], { latency: 1600 })], 30, 3).reporters, [])
+  })
 
   it("is reported within 10 s if UDP is blocked", () => {
     assert.include(observe([Fault.blockUdp(["n11"])], 10).reporters, "n11")
