@@ -7,7 +7,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, FileSystem } from "effect"
 import * as Assert from "node:assert/strict"
 import * as Path from "node:path"
-import { findFiles } from "../support/layout.ts"
+import { findFiles, hasAddOns } from "../support/layout.ts"
 import { root, run } from "../support/processes.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
@@ -37,9 +37,19 @@ const checkLibraryAlone = Effect.fnUntraced(function*(project: Project) {
   Assert.deepEqual(ofEffect.filter((name) => name.startsWith("sql")), [])
 })
 
+/** Installs all packages that the repository has, and loads each one that has an index. */
+const checkAllLoad = Effect.fnUntraced(function*(project: Project) {
+  const fs = yield* FileSystem.FileSystem
+  yield* followReadmes(project, [mainReadme])
+  const names = yield* fs.readDirectory(Path.join(project.folder, "node_modules/@effect-gossip"))
+  const code = names.filter((name) => name !== "cli").map((name) => `import "@effect-gossip/${name}"`).join("\n")
+  const load = run(process.execPath, ["--input-type=module", "--eval", code], { cwd: project.folder })
+  yield* step("loaded all packages", load)
+})
+
 const program = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
-  yield* Console.log("This takes about two minutes.")
+  yield* Console.log("This takes about three minutes.")
   const runtimes = [
     { name: "node22", command: tool("node22/bin/node"), args: [] },
     { name: "node24", command: process.execPath, args: [] },
@@ -48,11 +58,16 @@ const program = Effect.gen(function*() {
     { name: "deno", command: tool("deno/deno"), args: ["run", "-A"] }
   ]
 
-  const { library, pnpm, tools } = yield* createProjects(readmes, { library: 1, tools: 2, pnpm: 2 })
+  const { all, library, pnpm, tools } = yield* createProjects(readmes, {
+    library: 1,
+    tools: 2,
+    pnpm: 2,
+    all: hasAddOns ? 3 : 2
+  })
   yield* checkRelease(readmes)
   yield* step("compiled the samples of the guides against the built typings", Typings.checkSamples(root))
-  yield* checkLibraryAlone(library)
-  yield* followReadmes(tools, [mainReadme, ...readmes])
+  const installs = [checkLibraryAlone(library), followReadmes(tools, [mainReadme, ...readmes]), checkAllLoad(all)]
+  yield* Effect.all(installs, { concurrency: "unbounded" })
   yield* checkProject(tools.folder)
 
   const page = Path.join(tools.folder, "page.mjs")

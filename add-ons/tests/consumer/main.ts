@@ -36,7 +36,7 @@ Lease.layer().pipe(Layer.provide(LeaseNode.layer({ cluster: "shop" })), Layer.la
 
 const program = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
-  yield* Console.log("This takes about two minutes.")
+  yield* Console.log("This takes about three minutes.")
   const projects = yield* createProjects(readmes, { all: 3, "all-pnpm": 3, "promises-npm": 4, "promises-pnpm": 4 })
   yield* checkRelease(readmes)
   const addOns = Path.join(root, "add-ons")
