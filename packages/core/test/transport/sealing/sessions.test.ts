@@ -136,3 +136,13 @@ describe("a replay window", () => {
     assert.deepStrictEqual([10, 5, 20, 15].map((timestamp) => window.accept(timestamp)), [false, false, false, true])
   })
 })
+
+it("a replay window says which timestamps it refuses, without recording them", () => {
+  const window = new ReplayWindow()
+  window.accept(100)
+  // This timestamp is over 30 s later, so the window now refuses everything up to 100.
+  window.accept(31_000_000)
+  const refused = [99, 100, 101, 31_000_000, 31_000_001].filter((timestamp) => window.refuses(timestamp))
+  assert.deepStrictEqual(refused, [99, 100, 31_000_000])
+  assert.isTrue(window.accept(101))
+})
