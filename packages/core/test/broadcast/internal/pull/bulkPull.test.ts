@@ -280,7 +280,7 @@ describe("payloads that exceed the size of a response", () => {
   const finish = (lab: Lab) => {
     for (let i = 0; i < 20 && lab.requests.length > 0; i++) fetched(lab)
     assert.deepStrictEqual(lab.delivered.map(({ id, payload }) => [id, payload.length]), [[id, content.length]])
-    // `deepStrictEqual` is slow for so many bytes
+    // Compare the bytes natively, because `deepStrictEqual` is slow for a large payload.
     assert.isTrue(lab.delivered[0]!.payload.every((byte, index) => byte === content[index]))
     assert.strictEqual(lab.machine.pendingRequests, 0)
     assert.deepStrictEqual(lab.machine.held, { rumors: 1, bytes: content.length })
