@@ -3,12 +3,12 @@
  * stand for. Other tests show that the copies become equal. These tests show that the copies get the value which the
  * application has meant.
  */
-import { assert, describe, it } from "@effect/vitest"
+import { describe, it } from "@effect/vitest"
 import { scaled } from "../support/scale.ts"
 import { crdtSubjects } from "./crdts.ts"
 import { mapSubject } from "./maps.ts"
 import { presenceSubject } from "./presence.ts"
-import { type AnySubject, compareWithModel, programs, runInPartition } from "./programs.ts"
+import { type AnySubject, compareWithIdleCalls, compareWithModel, programs } from "./programs.ts"
 
 interface Feature {
   readonly name: string
@@ -40,7 +40,7 @@ for (const { name, runs: [modelRuns, partitionRuns], subjects } of features) {
     it.prop(
       "ends a partition with the same value if a program adds reads, and updates that change nothing",
       { program: programs(subjects, [2, 3, 2]) },
-      ({ program }) => assert.deepStrictEqual(runInPartition(program, true), runInPartition(program, false)),
+      ({ program }) => compareWithIdleCalls(program),
       { arbitrary: { runs: partitionRuns, size: 16 } }
     )
   })

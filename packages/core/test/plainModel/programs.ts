@@ -128,11 +128,12 @@ export const compareWithModel = (program: Program) =>
 
 /**
  * Runs the steps of a program at fixed times. After the first two steps, n0 is cut off until the program ends. Returns
- * what the nodes read when they agree again.
+ * what the nodes read when they agree again, and the time of that read.
  *
  * @param addsIdleCalls whether a node also reads, and calls `update` without a change, between the steps
+ * @param notBefore the earliest time of the last read
  */
-export const runInPartition = (program: Program, addsIdleCalls: boolean) =>
+const runInPartition = (program: Program, addsIdleCalls: boolean, notBefore: number) =>
   simulate(
     program,
     Effect.fnUntraced(function*({ call, sim }) {
@@ -154,7 +155,24 @@ export const runInPartition = (program: Program, addsIdleCalls: boolean) =>
 
       const readAll = Effect.forEach(sim.running(), (name) => call(name, subject.read))
       const isAgreed = Effect.map(readAll, (results) => new Set(results.map((result) => show(result))).size === 1)
-      yield* sim.until(isAgreed, { atMost: "2 minutes", every: "1 second" })
-      return yield* readAll
+      const isDone = Effect.map(isAgreed, (isAgreed) => isAgreed && sim.now() >= notBefore)
+      yield* sim.until(isDone, { atMost: "2 minutes", every: "1 second" })
+      return { results: yield* readAll, readAt: sim.now() }
     })
   )
+
+/**
+ * Runs a program in a partition, with and without idle calls, and compares the results.
+ *
+ * The nodes can agree earlier in one run than in the other, and an entry can expire in between. So this function repeats
+ * the run that has ended earlier, until both runs end at the same time.
+ */
+export const compareWithIdleCalls = (program: Program) => {
+  let plain = runInPartition(program, false, 0)
+  let idle = runInPartition(program, true, plain.readAt)
+  while (plain.readAt !== idle.readAt) {
+    if (plain.readAt < idle.readAt) plain = runInPartition(program, false, idle.readAt)
+    else idle = runInPartition(program, true, plain.readAt)
+  }
+  assert.deepStrictEqual(idle.results, plain.results)
+}
