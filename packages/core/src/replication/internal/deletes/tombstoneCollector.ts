@@ -153,13 +153,15 @@ export class TombstoneCollector {
   /**
    * Returns whether to postpone an entry from a peer, because it was probably deleted (rule 3 at the top of this file).
    * This node has never observed the entry, but a third member has, and tombstones up to its time have been removed.
+   *
+   * An entry that this node recognizes as deleted is not postponed, so that the peer gets the report in this session.
+   * Otherwise the peer would keep the entry, although it records the delete as observed when the session ends.
    */
   mayBeDeleted(key: Uint8Array, entry: VersionedValue, peer: string): boolean {
     const { entries, writes } = this.#parts
-    if (entry.value === undefined || isAfter(entry, this.watermark) || entries.get(idOf(key)) !== undefined) {
-      return false
-    }
-    if (writes.observed.covers(entry.replica.key, entry) || !writes.isReported(entry, peer)) return false
+    if (entry.value === undefined || isAfter(entry, this.watermark)) return false
+    const id = idOf(key)
+    if (entries.get(id) !== undefined || this.isDeleted(id, entry) || !writes.isReported(entry, peer)) return false
     const { now, settings: { antiEntropy } } = this.#context
     const former = this.#doubted.get(peer)
     // All doubtful entries of a peer share one wait, which starts again only after 100 intervals without such an entry.
@@ -179,8 +181,8 @@ export class TombstoneCollector {
   }
 
   /**
-   * Postpones the decision about an entry to a later session. Until then, neither node takes over the version vector of
-   * the other.
+   * Postpones the decision about an entry to a later session. This node then does not take over the version vector of
+   * the peer, because it lacks one of the peer's entries.
    */
   postpone(): "Postponed" {
     this.postponed = (this.postponed + 1) >>> 0

@@ -3,6 +3,7 @@ import { packMetadata } from "../../../../src/replication/internal/collection/en
 import { maxReplicas, replicaId, VersionVector } from "../../../../src/replication/internal/versions/versionVector.ts"
 import { scaled } from "../../../support/scale.ts"
 import { addressOf, bytesOf, Cluster, nameOf, wallClock } from "../cluster.ts"
+import { separate } from "../deploys.ts"
 
 const watch = (cluster: Cluster, index: number, value = "1") => {
   const node = cluster.nodes[index]!
@@ -178,6 +179,29 @@ describe("stability", () => {
       assert.notStrictEqual(b.get("1"), "old")
     }
   })
+
+  for (const mode of ["pushPull", "push", "pull"] as const) {
+    it(`a delete does not become stable while a member that was cut off still has the key, in the mode ${mode}`, () => {
+      // The seed decides which of the two nodes opens the first session.
+      for (const seed of "abc") {
+        const cluster = new Cluster(3, { seed, antiEntropy: { mode } }).open()
+        const [deleter, witness, writer] = [cluster.nodes[0]!, cluster.nodes[1]!, cluster.nodes[2]!]
+        // The deleter never receives the write, and learns only from the witness that the write has existed.
+        separate(cluster, [deleter.index])
+        writer.set("a", "1")
+        cluster.advance(1000)
+        separate(cluster, [writer.index])
+        const deletion = deleter.set("a", undefined)
+        cluster.advance(80_000)
+        assert.strictEqual(deleter.tombstones, 0)
+
+        separate(cluster, [witness.index])
+        deleter.watch(deletion)
+        assert.isTrue(cluster.until(() => deleter.progress()?.isStable === true, 10_000))
+        assert.isUndefined(writer.get("a"))
+      }
+    })
+  }
 
   it("the number of stability messages is proportional to the number of nodes", () => {
     const count = scaled(50, 200)
