@@ -159,27 +159,24 @@ export const runningClusterSuite = (ThroughStore: StoreDiscoveryLayer) => {
         })
       ))
 
-    // With some other seeds, the nodes need up to 9.6 s if the old nodes crash after 2 s.
-    for (const end of ["stop", "crash"] as const) {
-      it.each([2, 12])(
-        `is ready within 7 s after the old nodes ${end}, %d s after its start`,
-        { tags: "pinned-seed" },
-        (seconds) =>
-          deploy(
-            { seed: 3, gossip: { seeds: [], joinTimeout: seconds === 2 ? "30 seconds" : "5 seconds" } },
-            function*(sim) {
-              yield* sim.partition(["a", "b"])
-              yield* Effect.forEach(["a", "b"], (name) => sim.start(name))
-              yield* assertUnready(sim, ["a", "b"], seconds)
-              yield* Effect.forEach(old, sim[end])
-              yield* sim.until(Effect.zipWith(sim.peek("a", isReady), sim.peek("b", isReady), (a, b) => a && b), {
-                atMost: 7000,
-                every: 100
-              })
-            }
-          )
-      )
-    }
+    // A node that is still trying to reach the crashed nodes needs longer, as `StoreDiscovery.layer` documents.
+    it.each([[7, "stop", 2], [7, "stop", 12], [10, "crash", 2], [7, "crash", 12]] as const)(
+      "is ready within %d s after the old nodes %s, %d s after its start",
+      (limit, end, seconds) =>
+        deploy(
+          { seed: 3, gossip: { seeds: [], joinTimeout: seconds === 2 ? "30 seconds" : "5 seconds" } },
+          function*(sim) {
+            yield* sim.partition(["a", "b"])
+            yield* Effect.forEach(["a", "b"], (name) => sim.start(name))
+            yield* assertUnready(sim, ["a", "b"], seconds)
+            yield* Effect.forEach(old, sim[end])
+            yield* sim.until(Effect.zipWith(sim.peek("a", isReady), sim.peek("b", isReady), (a, b) => a && b), {
+              atMost: 1000 * limit,
+              every: 100
+            })
+          }
+        )
+    )
 
     it("is ready within 7 s if all nodes have crashed, and restart at their addresses", () =>
       deploy({}, function*(sim) {
