@@ -159,10 +159,17 @@ export const runningClusterSuite = (ThroughStore: StoreDiscoveryLayer) => {
         })
       ))
 
-    // A node that is still trying to reach the crashed nodes needs longer, as `StoreDiscovery.layer` documents.
-    it.each([[7, "stop", 2], [7, "stop", 12], [10, "crash", 2], [7, "crash", 12]] as const)(
-      "is ready within %d s after the old nodes %s, %d s after its start",
-      (limit, end, seconds) =>
+    it.each(
+      [
+        { end: "stop", seconds: 2, limit: 7 },
+        { end: "stop", seconds: 12, limit: 7 },
+        // The new nodes are still trying to reach the old ones, and so need longer, as `StoreDiscovery.layer` documents.
+        { end: "crash", seconds: 2, limit: 10 },
+        { end: "crash", seconds: 12, limit: 7 }
+      ] as const
+    )(
+      "is ready within $limit s if the old nodes $end $seconds s after its start",
+      ({ end, limit, seconds }) =>
         deploy(
           { seed: 3, gossip: { seeds: [], joinTimeout: seconds === 2 ? "30 seconds" : "5 seconds" } },
           function*(sim) {

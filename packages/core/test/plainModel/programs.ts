@@ -131,7 +131,7 @@ export const compareWithModel = (program: Program) =>
  * what the nodes read when they agree again, and the time of that read.
  *
  * @param addsIdleCalls whether a node also reads, and calls `update` without a change, between the steps
- * @param notBefore the earliest time of the last read
+ * @param notBefore the earliest time of the last read, in milliseconds since the start of the simulation
  */
 const runInPartition = (program: Program, addsIdleCalls: boolean, notBefore: number) =>
   simulate(
@@ -155,7 +155,7 @@ const runInPartition = (program: Program, addsIdleCalls: boolean, notBefore: num
 
       const readAll = Effect.forEach(sim.running(), (name) => call(name, subject.read))
       const isAgreed = Effect.map(readAll, (results) => new Set(results.map((result) => show(result))).size === 1)
-      const isDone = Effect.map(isAgreed, (isAgreed) => isAgreed && sim.now() >= notBefore)
+      const isDone = Effect.map(isAgreed, (agrees) => agrees && sim.now() >= notBefore)
       yield* sim.until(isDone, { atMost: "2 minutes", every: "1 second" })
       return { results: yield* readAll, readAt: sim.now() }
     })
@@ -168,11 +168,11 @@ const runInPartition = (program: Program, addsIdleCalls: boolean, notBefore: num
  * the run that has ended earlier, until both runs end at the same time.
  */
 export const compareWithIdleCalls = (program: Program) => {
-  let plain = runInPartition(program, false, 0)
-  let idle = runInPartition(program, true, plain.readAt)
-  while (plain.readAt !== idle.readAt) {
-    if (plain.readAt < idle.readAt) plain = runInPartition(program, false, idle.readAt)
-    else idle = runInPartition(program, true, plain.readAt)
+  let withoutCalls = runInPartition(program, false, 0)
+  let withCalls = runInPartition(program, true, withoutCalls.readAt)
+  while (withoutCalls.readAt !== withCalls.readAt) {
+    if (withoutCalls.readAt < withCalls.readAt) withoutCalls = runInPartition(program, false, withCalls.readAt)
+    else withCalls = runInPartition(program, true, withoutCalls.readAt)
   }
-  assert.deepStrictEqual(idle.results, plain.results)
+  assert.deepStrictEqual(withCalls.results, withoutCalls.results)
 }

@@ -25,9 +25,9 @@
  *    have the version of an existing write.
  * 2. A node drops an entry that a member reports as deleted, and from then on reports this delete itself. Dropped
  *    entries can be restored until the retention period ends (`droppedEntries.ts`).
- * 3. A peer may send an entry that is new to this node, but that a third member reports having observed. The entry was
- *    probably deleted. This node then waits for some time, so that the third member can report the delete to the peer
- *    ({@link TombstoneCollector.mayBeDeleted}).
+ * 3. A peer may send an entry that this node neither has nor recognizes as deleted, but that a third member reports
+ *    having observed. The entry was probably deleted. This node then waits for some time, so that the third member can
+ *    report the delete to the peer ({@link TombstoneCollector.mayBeDeleted}).
  *
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
  * full. It asks no other member. The removal is safe if the tombstone is *settled*: V covers the tombstone and the
@@ -155,7 +155,8 @@ export class TombstoneCollector {
    * This node has never observed the entry, but a third member has, and tombstones up to its time have been removed.
    *
    * An entry that this node recognizes as deleted is not postponed, so that the peer gets the report in this session.
-   * Otherwise the peer would keep the entry, although it records the delete as observed when the session ends.
+   * A peer that has opened the session takes over this node's version vector at the end, and so records the delete as
+   * observed. Without the report, the peer would acknowledge the delete while it still has the entry.
    */
   mayBeDeleted(key: Uint8Array, entry: VersionedValue, peer: string): boolean {
     const { entries, writes } = this.#parts
@@ -182,7 +183,7 @@ export class TombstoneCollector {
 
   /**
    * Postpones the decision about an entry to a later session. This node then does not take over the version vector of
-   * the peer, because it lacks one of the peer's entries.
+   * the peer, because the two copies still differ.
    */
   postpone(): "Postponed" {
     this.postponed = (this.postponed + 1) >>> 0

@@ -6,7 +6,7 @@ import { mergeMetadata, mergeRecords } from "../../../../src/replication/interna
 import { Persistence } from "../../../../src/replication/internal/store/persistence.ts"
 import { replicaId, VersionVector } from "../../../../src/replication/internal/versions/versionVector.ts"
 import { bytesOf, Cluster, emptyStore, type Stored, textOf } from "../cluster.ts"
-import { copyOf, separate, startWith, stop } from "../deploys.ts"
+import { copyOf, replace, separate, startWith, stop } from "../deploys.ts"
 import { assertAfterMeeting, retention, withUnseenWrite } from "./unseenWrite.ts"
 
 const merged = (own: Stored, other: Stored): Stored => {
@@ -134,6 +134,23 @@ describe("a deleted key returns", () => {
     assertAfterMeeting(cluster, "deleted=1")
     startWith(cluster, 0, cluster.nodes[0]!.stored)
     assertAfterMeeting(cluster, "")
+  })
+
+  it("to a new node that has never received the write, until a node that knows of the delete reaches it", () => {
+    const cluster = new Cluster(3).open()
+    const [deleter, writer] = [cluster.nodes[0]!, cluster.nodes[2]!]
+    separate(cluster, [writer.index])
+    writer.set("deleted", "1")
+    cluster.advance(1000)
+    deleter.set("deleted", undefined)
+    cluster.advance(80_000)
+    const fresh = replace(cluster, 1)
+    cluster.advance(5000)
+
+    separate(cluster, [deleter.index])
+    assert.isTrue(cluster.until(() => fresh.content === "deleted=1", 5000))
+    separate(cluster, [])
+    assert.isTrue(cluster.until(() => cluster.nodes.every(({ content }) => content === ""), 10_000))
   })
 
   it("if a new node has got its data from a single member, while the writer was a dead member", () => {

@@ -186,7 +186,7 @@ describe("stability", () => {
       for (const seed of "abc") {
         const cluster = new Cluster(3, { seed, antiEntropy: { mode } }).open()
         const [deleter, witness, writer] = [cluster.nodes[0]!, cluster.nodes[1]!, cluster.nodes[2]!]
-        // The deleter never receives the write, and learns only from the witness that the write has existed.
+        // The deleter never receives the write. It only sees that the version vector of the witness covers the write.
         separate(cluster, [deleter.index])
         writer.set("a", "1")
         cluster.advance(1000)
