@@ -32,6 +32,9 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
+      # One test compares our adapter for socket.io with the Redis adapter. In CI, that test fails if Redis is missing.
+      - if: ${{ startsWith(matrix.script, 'test:scale') }}
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server
       - run: npx --yes pnpm@12.21.0 ${{ matrix.script }}
       - if: ${{ matrix.report && !cancelled() }}
         uses: actions/upload-artifact@v6
