@@ -59,7 +59,7 @@ const NodeRecord = Schema.fromJsonString(Schema.Struct({
 const encode = Schema.encodeSync(NodeRecord)
 const decode = Schema.decodeOption(NodeRecord)
 
-/** Finds the records of crashed nodes. */
+/** Finds the records that nobody renews. */
 class Staleness {
   #records = new Map<string, { readonly version: string; readonly isRenewed: boolean; age: number }>()
 
@@ -85,6 +85,21 @@ class Staleness {
   isStale({ key }: Entry): boolean {
     return (this.#records.get(key)?.age ?? 0) >= staleAfter
   }
+}
+
+/**
+ * Returns the stale records whose nodes have probably crashed.
+ *
+ * A stale record with the address of a live member is not among them, because that member may only be cut off from the
+ * store. Without its record, a new node could miss the last member that has the data. But if a fresh record has the
+ * same address, the member is a restarted process, and the stale record is that of its predecessor.
+ */
+const findAbandoned = (entries: ReadonlyArray<Entry>, staleness: Staleness, self: Self | undefined) => {
+  const addressOf = ({ value }: Entry) => Option.getOrUndefined(decode(value))?.address
+  const freshAddresses = new Set(entries.filter((entry) => !staleness.isStale(entry)).map(addressOf))
+  const belongsToMember = (address: Address | undefined) =>
+    address !== undefined && self?.hasMemberAt(address) === true && !freshAddresses.has(address)
+  return new Set(entries.filter((entry) => staleness.isStale(entry) && !belongsToMember(addressOf(entry))))
 }
 
 /**
@@ -137,11 +152,9 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
   })
   yield* Effect.forkScoped(Effect.forever(Effect.all([renew, Effect.sleep(interval)], { concurrency: 2 })))
 
-  /** Deletes a record if it is stale. Returns whether the record still exists. */
-  const survives = (entry: Entry) =>
-    staleness.isStale(entry)
-      ? Effect.andThen(store.delete(entry.key, entry.version), Effect.map(store.read(entry.key), Option.isSome))
-      : Effect.succeed(true)
+  /** Deletes a record, unless it has just been renewed. Returns whether the record still exists. */
+  const survivesDelete = ({ key, version }: Entry) =>
+    Effect.andThen(store.delete(key, version), Effect.map(store.read(key), Option.isSome))
 
   let readings = 0
   let observed = 0
@@ -158,6 +171,8 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no
     // data that could be lost, so it is deleted once it is stale.
     const canExpire = entries.filter(({ value }) => value === "" || Option.isSome(decode(value)))
+    const abandoned = findAbandoned(canExpire, staleness, self)
+    const survives = (entry: Entry) => abandoned.has(entry) ? survivesDelete(entry) : Effect.succeed(true)
     const live = yield* Effect.filter(canExpire, survives, { concurrency: 8 })
     return live.flatMap((entry) =>
       Option.toArray(decode(entry.value)).map((node) => ({ ...node, isRenewed: staleness.isRenewed(entry) }))

@@ -100,6 +100,26 @@ describe.each<[string, Simulation.Parts]>([
       })
   )
 
+  it("finds the last member, although that member cannot reach the store", () =>
+    simulate({ parts, nodes: 3 }, function*(sim) {
+      yield* write(sim)
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: "5 minutes" }))
+      yield* sim.advance("2 minutes")
+      yield* Effect.forEach(["n1", "n2"], sim.stop)
+      yield* sim.join("new")
+      yield* untilReady(sim, 3000)
+      yield* assertData(sim, "new")
+    }))
+
+  it("deletes the old record of a member that has restarted at the same address", () =>
+    simulate({ parts }, function*(sim) {
+      yield* write(sim)
+      yield* sim.crash("n1")
+      yield* sim.start("n1")
+      yield* sim.advance("2 minutes")
+      assert.lengthOf(yield* sim.on("n0", records), 2)
+    }))
+
   it("merges with a frozen node whose record was deleted", () =>
     simulate({ parts, nodes: 1 }, function*(sim) {
       yield* write(sim)

@@ -63,7 +63,7 @@ export interface ReadyNode {
 }
 
 /**
- * The facts about a node that a source of seeds can publish in addition to its address.
+ * What a node tells its source of seeds, in addition to its address.
  *
  * @category models
  * @since 0.1.0
@@ -72,6 +72,11 @@ export interface Self {
   readonly name: string
   /** Returns whether the node has been ready at some time, and has not left the cluster. */
   readonly hasBeenReady: () => boolean
+  /**
+   * Returns whether another live member has the address. A source must keep listing such a member even if its record is
+   * no longer renewed, because the member may only be unable to reach the source.
+   */
+  readonly hasMemberAt: (address: Address) => boolean
 }
 
 /**

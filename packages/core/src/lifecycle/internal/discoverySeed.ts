@@ -16,7 +16,7 @@ import { type Address, fromStringOption, isNumeric } from "../../Address.ts"
 import { describe } from "../../internal/causes.ts"
 import { ReportDefect } from "../../internal/defects.ts"
 import { makeWarn } from "../../internal/warnings.ts"
-import type { Discovery } from "../../membership/Discovery.ts"
+import type { Discovery, Self } from "../../membership/Discovery.ts"
 import { InvalidSeed } from "../../membership/errors.ts"
 import { discoverySeed, maxAddresses } from "../../membership/seedNames.ts"
 import { TransportError, Unreachable } from "../../transport/errors.ts"
@@ -34,7 +34,11 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: 
   const warn = yield* makeWarn({ address: transport.address })
   const reportDefect = yield* ReportDefect
   const readyNodes = new ReadyNodes()
-  const self = { name, hasBeenReady: () => readyNodes.hasBeenReady() && !readyNodes.hasLeft() }
+  const self: Self = {
+    name,
+    hasBeenReady: () => readyNodes.hasBeenReady() && !readyNodes.hasLeft(),
+    hasMemberAt: (address) => readyNodes.hasMemberAt(address)
+  }
   const registration = yield* discovery.register(transport.address, self)
   if (registration.readyNodes !== undefined) yield* readyNodes.watch(registration.readyNodes)
 

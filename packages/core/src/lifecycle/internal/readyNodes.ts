@@ -33,6 +33,8 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
    * no longer gives them data, even if its process still runs.
    */
   hasLeft: () => boolean = constFalse
+  /** Returns whether another live member has the address. The discovery then keeps that member in the list. */
+  hasMemberAt: (address: Address) => boolean = constFalse
   /** The latest list. It is undefined until the discovery has answered once. */
   #nodes: ReadonlyArray<ReadyNode> | undefined = []
   readonly #tried = Latch.makeUnsafe(true)

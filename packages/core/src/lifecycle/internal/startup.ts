@@ -35,6 +35,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const readyNodes = (yield* CurrentReadyNodes) ?? new ReadyNodes()
   readyNodes.hasBeenReady = readiness.hasBeenReadyUnsafe
   readyNodes.hasLeft = () => membership.getUnsafe(node.id)?.status === "Left"
+  readyNodes.hasMemberAt = (address) => node.members.hasAddress(address)
   const joined = Latch.makeUnsafe()
   const reportDefect = yield* ReportDefect
   const listeners = new Set<Listener>()
