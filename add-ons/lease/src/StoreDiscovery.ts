@@ -88,11 +88,11 @@ class Staleness {
 }
 
 /**
- * Returns the stale records whose nodes have probably crashed.
+ * Returns the stale records that this node may delete.
  *
- * A stale record with the address of a live member is not among them, because that member may only be cut off from the
- * store. Without its record, a new node could miss the last member that has the data. But if a fresh record has the
- * same address, the member is a restarted process, and the stale record is that of its predecessor.
+ * A stale record with the address of a live member must stay, because that member may only be cut off from the store.
+ * Without its record, a new node could miss the last member that has the data. The exception is an address that also
+ * has a record that is not stale. The member has then restarted, and the stale record is that of its earlier process.
  */
 const findAbandoned = (entries: ReadonlyArray<Entry>, staleness: Staleness, self: Self | undefined) => {
   const addressOf = ({ value }: Entry) => Option.getOrUndefined(decode(value))?.address
@@ -152,9 +152,9 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
   })
   yield* Effect.forkScoped(Effect.forever(Effect.all([renew, Effect.sleep(interval)], { concurrency: 2 })))
 
-  /** Deletes a record, unless it has just been renewed. Returns whether the record still exists. */
-  const survivesDelete = ({ key, version }: Entry) =>
-    Effect.andThen(store.delete(key, version), Effect.map(store.read(key), Option.isSome))
+  /** Reads a record again, and returns whether its node has renewed it in the meantime. */
+  const hasChanged = ({ key, version }: Entry) =>
+    Effect.map(store.read(key), Option.exists((entry) => entry.version !== version))
 
   let readings = 0
   let observed = 0
@@ -172,8 +172,14 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     // data that could be lost, so it is deleted once it is stale.
     const canExpire = entries.filter(({ value }) => value === "" || Option.isSome(decode(value)))
     const abandoned = findAbandoned(canExpire, staleness, self)
-    const survives = (entry: Entry) => abandoned.has(entry) ? survivesDelete(entry) : Effect.succeed(true)
-    const live = yield* Effect.filter(canExpire, survives, { concurrency: 8 })
+    const isLive = Effect.fnUntraced(function*(entry: Entry) {
+      if (!staleness.isStale(entry)) return true
+      if (abandoned.has(entry)) yield* store.delete(entry.key, entry.version)
+      // Ignore a stale record even if it stays in the store. It could be that of a crashed process, and this node would
+      // then wait for that process without end.
+      return yield* hasChanged(entry)
+    })
+    const live = yield* Effect.filter(canExpire, isLive, { concurrency: 8 })
     return live.flatMap((entry) =>
       Option.toArray(decode(entry.value)).map((node) => ({ ...node, isRenewed: staleness.isRenewed(entry) }))
     )
@@ -206,7 +212,8 @@ export const make: Effect.Effect<Discovery["Service"], never, LeaseStore> = Leas
  * Each node writes its address once a second, and deletes it when it stops. If the store lists running nodes that have
  * been ready, a new node is not ready until it has synced with one of them. If all listed nodes have crashed, a new
  * node needs up to 7 s to see that nobody renews their records. If they crash while the new node is already trying to
- * reach them, it can need about 10 s to become ready.
+ * reach them, it can need about 10 s to become ready. If they crash just after they have accepted it, it can need more
+ * than a minute.
  *
  * @category layers
  * @since 0.1.0

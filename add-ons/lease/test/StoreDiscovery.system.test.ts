@@ -120,6 +120,16 @@ describe.each<[string, Simulation.Parts]>([
       assert.lengthOf(yield* sim.on("n0", records), 2)
     }))
 
+  it("restarts a crashed cluster at the same addresses, although one node cannot reach the store", () =>
+    simulate({ parts, nodes: 3 }, function*(sim) {
+      yield* write(sim)
+      yield* Effect.forEach(sim.running(), sim.crash)
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], mode: "refuse", for: "5 minutes" }))
+      yield* Effect.forEach(["n0", "n1", "n2"], (name) => sim.start(name))
+      yield* sim.advance("7 seconds")
+      assert.includeMembers([...yield* ready(sim)], ["n1", "n2"])
+    }))
+
   it("merges with a frozen node whose record was deleted", () =>
     simulate({ parts, nodes: 1 }, function*(sim) {
       yield* write(sim)

@@ -73,8 +73,8 @@ export interface Self {
   /** Returns whether the node has been ready at some time, and has not left the cluster. */
   readonly hasBeenReady: () => boolean
   /**
-   * Returns whether another live member has the address. A source must keep listing such a member even if its record is
-   * no longer renewed, because the member may only be unable to reach the source.
+   * Returns whether one of this node's peers has the address, and is alive or suspected. Ask this before you delete a
+   * record that nobody renews. The peer may only be unable to reach the source, and new nodes must still find it.
    */
   readonly hasMemberAt: (address: Address) => boolean
 }

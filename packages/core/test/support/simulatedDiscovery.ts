@@ -16,7 +16,7 @@ class Records extends Context.Service<Records, Map<symbol, NodeRecord>>()(
 
 class StoreError extends Data.TaggedError("StoreError")<{ readonly message: string }> {}
 
-/** A record is stale if it has not changed while this node has renewed its own record this many times. */
+/** A node ignores a record that has not changed while the node has renewed its own record this many times. */
 const staleAfter = 4
 
 const make = Effect.gen(function*() {
@@ -52,11 +52,7 @@ const make = Effect.gen(function*() {
         if (known !== undefined && known.version >= version) continue
         seen.set(key, { version, isRenewed: known !== undefined, age: 0 })
       }
-      const all = entries.map(([key, record]) => ({ ...record, ...seen.get(key)! }))
-      const freshAddresses = new Set(all.filter(({ age }) => age < staleAfter).map(({ address }) => address))
-      // A live member stays in the list. A stale record is not its own if a fresh record has the same address.
-      const belongsToMember = (address: Address.Address) => self?.hasMemberAt(address) && !freshAddresses.has(address)
-      return all.filter(({ address, age }) => age < staleAfter || belongsToMember(address))
+      return entries.map(([key, record]) => ({ ...record, ...seen.get(key)! })).filter(({ age }) => age < staleAfter)
     })
     return {
       lookup: Effect.map(others, (nodes) => nodes.map(({ address }) => address)),

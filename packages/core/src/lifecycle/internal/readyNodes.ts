@@ -33,7 +33,7 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
    * no longer gives them data, even if its process still runs.
    */
   hasLeft: () => boolean = constFalse
-  /** Returns whether another live member has the address. The discovery then keeps that member in the list. */
+  /** Returns whether a live peer has the address. The discovery asks this before it deletes a record. */
   hasMemberAt: (address: Address) => boolean = constFalse
   /** The latest list. It is undefined until the discovery has answered once. */
   #nodes: ReadonlyArray<ReadyNode> | undefined = []
