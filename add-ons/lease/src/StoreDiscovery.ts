@@ -90,9 +90,9 @@ class Staleness {
 /**
  * Returns the stale records that this node may delete.
  *
- * A stale record with the address of a live member must stay, because that member may only be cut off from the store.
- * Without its record, a new node could miss the last member that has the data. The exception is an address that also
- * has a record that is not stale. The member has then restarted, and the stale record is that of its earlier process.
+ * A stale record must stay if a member has its address, even a suspected one. That member may only be cut off from the
+ * store, and a new node must still find it. But if a fresh record has the same address, the member has restarted, and
+ * the stale record can be deleted.
  */
 const findAbandoned = (entries: ReadonlyArray<Entry>, staleness: Staleness, self: Self | undefined) => {
   const addressOf = ({ value }: Entry) => Option.getOrUndefined(decode(value))?.address
@@ -172,14 +172,15 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     // data that could be lost, so it is deleted once it is stale.
     const canExpire = entries.filter(({ value }) => value === "" || Option.isSome(decode(value)))
     const abandoned = findAbandoned(canExpire, staleness, self)
-    const isLive = Effect.fnUntraced(function*(entry: Entry) {
+    /** Deletes a record if it is abandoned. Returns whether its node still renews it. */
+    const checkRecord = Effect.fnUntraced(function*(entry: Entry) {
       if (!staleness.isStale(entry)) return true
       if (abandoned.has(entry)) yield* store.delete(entry.key, entry.version)
-      // Ignore a stale record even if it stays in the store. It could be that of a crashed process, and this node would
-      // then wait for that process without end.
+      // A stale record counts only if it has just been renewed, even if it stays in the store. It could be that of a
+      // crashed process, and this node would otherwise wait for that process without end.
       return yield* hasChanged(entry)
     })
-    const live = yield* Effect.filter(canExpire, isLive, { concurrency: 8 })
+    const live = yield* Effect.filter(canExpire, checkRecord, { concurrency: 8 })
     return live.flatMap((entry) =>
       Option.toArray(decode(entry.value)).map((node) => ({ ...node, isRenewed: staleness.isRenewed(entry) }))
     )
@@ -212,8 +213,8 @@ export const make: Effect.Effect<Discovery["Service"], never, LeaseStore> = Leas
  * Each node writes its address once a second, and deletes it when it stops. If the store lists running nodes that have
  * been ready, a new node is not ready until it has synced with one of them. If all listed nodes have crashed, a new
  * node needs up to 7 s to see that nobody renews their records. If they crash while the new node is already trying to
- * reach them, it can need about 10 s to become ready. If they crash just after they have accepted it, it can need more
- * than a minute.
+ * reach them, it can need about 10 s to become ready. If they crash just after its join, the new node can wait
+ * more than a minute for their data.
  *
  * @category layers
  * @since 0.1.0

@@ -63,7 +63,7 @@ export interface ReadyNode {
 }
 
 /**
- * What a node tells its source of seeds, in addition to its address.
+ * The facts that a node gives to its source of seeds, in addition to its address.
  *
  * @category models
  * @since 0.1.0
