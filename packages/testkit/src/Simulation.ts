@@ -674,9 +674,12 @@ const build = Effect.fnUntraced(function*<R, E>(
       const id = nodes.all.find(({ info }) => info.name === name)?.info.id ?? name
       const wanted = Object.entries({ ...attributes, node: id })
       let total = 0
-      for (const series of Metric.snapshotUnsafe(metrics)) {
+      // Read only the matching series. A snapshot would compute each gauge of each node, which is slow in a large cluster.
+      for (const series of nodes.registry.values()) {
         if (series.id !== metric.id || series.type !== "Counter") continue
-        if (wanted.every(([key, value]) => series.attributes?.[key] === value)) total += Number(series.state.count)
+        if (!wanted.every(([key, value]) => series.attributes?.[key] === value)) continue
+        const state: Metric.CounterState<number | bigint> = series.hooks.get(metrics)
+        total += Number(state.count)
       }
       return total
     },
