@@ -103,6 +103,12 @@ export const actionsAt = Effect.fnUntraced(function*(sim: Sim, node: string) {
 export const startUsers = Effect.fnUntraced(function*(sim: Sim, node: string) {
   const history = historyOf(sim)
   const { addRoom, checked, open, process, say, sayAgain, type, whisper } = yield* actionsAt(sim, node)
+  // The simulation closes a crashed process in isolation, which can take a moment. Its users must not act meanwhile.
+  let hasCrashed = false
+  yield* sim.observe((event) => {
+    hasCrashed ||= event._tag === "NodeCrashed" && event.node === node
+  })
+  const isOver = () => history.isOver || hasCrashed
   const resident = yield* Effect.retry(checked(open(`resident-of-${process}`)), Schedule.spaced("1 second"))
 
   // all guests have one name, and a second tab of the resident must not take the first one with it
@@ -118,12 +124,12 @@ export const startUsers = Effect.fnUntraced(function*(sim: Sim, node: string) {
     const act = Effect.gen(function*() {
       yield* pause(500, 6000)
       const [action] = yield* Random.shuffle<Effect.Effect<void, Error>>(choices)
-      if (!history.isOver) yield* Effect.forkScoped(checked(action!))
+      if (!isOver()) yield* Effect.forkScoped(checked(action!))
     })
-    yield* Effect.forkScoped(Effect.repeat(act, { until: () => history.isOver }))
+    yield* Effect.forkScoped(Effect.repeat(act, { until: isOver }))
   }
 
   // requests also arrive in the last moment before a process stops
   const lastRequests = Effect.ignore(checked(Effect.andThen(type(resident), addRoom)))
-  yield* Effect.addFinalizer(() => history.isOver ? Effect.void : lastRequests)
+  yield* Effect.addFinalizer(() => isOver() ? Effect.void : lastRequests)
 })
