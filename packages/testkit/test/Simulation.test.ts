@@ -5,12 +5,14 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import * as Latch from "effect/Latch"
 import * as Metric from "effect/Metric"
 import * as Option from "effect/Option"
 import * as MemberMetadata from "../../core/src/membership/memberMetadata.ts"
 import { scaled } from "../../core/test/support/scale.ts"
 import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as Simulation from "../src/Simulation.ts"
+import type { SimulationEvent } from "../src/SimulationEvent.ts"
 
 const reasonOf = (error: { readonly _tag: string; readonly reason?: { readonly _tag: string } }) => error.reason?._tag
 
@@ -29,6 +31,25 @@ describe("Simulation", () => {
     const withChanges = hashOf({ trace: false, isObserved: true })
     assert.strictEqual(hashOf({ trace: true, isObserved: false }), withChanges)
     assert.notStrictEqual(hashOf({ trace: false, isObserved: false }), withChanges)
+  })
+
+  it.each(["NodeCrashed", "DatagramSent"])("an observer that ends at %s does not hide it from the next one", (tag) => {
+    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+      Effect.gen(function*() {
+        const seen = Latch.makeUnsafe()
+        let first: SimulationEvent | undefined
+        const observeOnce = sim.observe((event) => {
+          if (event._tag !== tag) return
+          first ??= event
+          seen.openUnsafe()
+        })
+        yield* Effect.forkChild(Effect.scoped(Effect.andThen(observeOnce, seen.await)), { startImmediately: true })
+        const events: Array<SimulationEvent> = []
+        yield* sim.observe((event) => events.push(event))
+        yield* sim.crash("n1")
+        yield* sim.advance("2 seconds")
+        assert.deepInclude(events, first)
+      }))
   })
 
   it("starts all nodes, and they join through the first node", () => {

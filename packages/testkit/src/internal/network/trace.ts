@@ -44,7 +44,8 @@ export const codes: {
 
 export class NetworkTrace {
   readonly hash = new TraceHash()
-  private readonly observers: Array<(event: Event) => void> = []
+  /** This is a set, because an observer can remove itself during an event. An array would then skip the next one. */
+  private readonly observers = new Set<{ readonly onEvent: (event: Event) => void }>()
   private readonly timing: Timing
   private readonly start: number
   private readonly endpoints: Endpoints
@@ -62,7 +63,7 @@ export class NetworkTrace {
 
   /** Whether there are observers. Without observers, the network creates no event objects. */
   get isObserved(): boolean {
-    return this.observers.length > 0
+    return this.observers.size > 0
   }
 
   /** Adds an event to the hash. `from` is the hash of the sender's address. */
@@ -77,7 +78,7 @@ export class NetworkTrace {
 
   /** Passes an event to the observers. */
   emit(event: Event): void {
-    for (const observer of this.observers) observer(event)
+    for (const { onEvent } of this.observers) onEvent(event)
   }
 
   /** Adds a note to the hash and passes it to the observers. A note is free text, for example about a partition. */
@@ -96,11 +97,12 @@ export class NetworkTrace {
     this.hash.text(answer)
   }
 
-  observe(observer: (event: Event) => void): void {
-    this.observers.push(observer)
-  }
-
-  ignore(observer: (event: Event) => void): void {
-    this.observers.splice(this.observers.indexOf(observer), 1)
+  /** Adds an observer, and returns a function that removes it. */
+  observe(onEvent: (event: Event) => void): () => void {
+    const observer = { onEvent }
+    this.observers.add(observer)
+    return () => {
+      this.observers.delete(observer)
+    }
   }
 }

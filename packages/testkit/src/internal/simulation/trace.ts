@@ -16,7 +16,8 @@ export class Trace {
   muted = 0
   /** Receives the actions of the application for a timeline. If it is undefined, the actions are not even formatted. */
   recorder: Observer | undefined
-  private readonly observers: Array<Observer> = []
+  /** This is a set, because an observer can remove itself during an event. An array would then skip the next one. */
+  private readonly observers = new Set<Observer>()
   private readonly nodeEvents = new TraceHash()
   private readonly network: SimulatedNetwork["Service"]
   private readonly virtualTime: VirtualTime["Service"] | undefined
@@ -56,10 +57,10 @@ export class Trace {
     return Effect.andThen(
       Effect.acquireRelease(
         Effect.sync(() => {
-          this.observers.push(observer)
+          this.observers.add(observer)
         }),
         () => Effect.sync(() => {
-          this.observers.splice(this.observers.indexOf(observer), 1)
+          this.observers.delete(observer)
         })
       ),
       this.network.observe((event) => {
