@@ -91,8 +91,8 @@ class Staleness {
  * Returns the stale records that this node may delete.
  *
  * A stale record must stay if a member has its address, even a suspected one. That member may only be cut off from the
- * store, and a new node must still find it. But if a fresh record has the same address, the member has restarted, and
- * the stale record can be deleted.
+ * store, and a new node must still find it. But if a fresh record has the same address, a new process has taken that
+ * address, and the stale record can be deleted. Otherwise a crash loop would leave one record for each restart.
  */
 const findAbandoned = (entries: ReadonlyArray<Entry>, staleness: Staleness, self: Self | undefined) => {
   const addressOf = ({ value }: Entry) => Option.getOrUndefined(decode(value))?.address
@@ -176,8 +176,8 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     const checkRecord = Effect.fnUntraced(function*(entry: Entry) {
       if (!staleness.isStale(entry)) return true
       if (abandoned.has(entry)) yield* store.delete(entry.key, entry.version)
-      // A stale record counts only if it has just been renewed, even if it stays in the store. It could be that of a
-      // crashed process, and this node would otherwise wait for that process without end.
+      // Leave a stale record out of the result, even if it stays in the store, unless a second read shows a renewal. It
+      // could be that of a crashed process, and this node would otherwise wait for that process without end.
       return yield* hasChanged(entry)
     })
     const live = yield* Effect.filter(canExpire, checkRecord, { concurrency: 8 })

@@ -120,6 +120,30 @@ describe.each<[string, Simulation.Parts]>([
       assert.lengthOf(yield* sim.on("n0", records), 2)
     }))
 
+  it("deletes the old records of a member in a crash loop", () =>
+    simulate({ parts, nodes: 3 }, function*(sim) {
+      yield* write(sim)
+      // No process of n1 lives long enough to see that the record of its predecessor is stale.
+      for (let restarts = 0; restarts < 60; restarts++) {
+        yield* sim.crash("n1")
+        yield* sim.start("n1")
+        yield* sim.advance("2 seconds")
+      }
+      assert.isBelow((yield* sim.on("n0", records)).length, 30)
+    }))
+
+  it("deletes the old records of an address at which processes have restarted under new names", () =>
+    simulate({ parts, nodes: 3 }, function*(sim) {
+      yield* write(sim)
+      for (const id of ["second", "third", "fourth"]) {
+        yield* sim.crash("n1")
+        yield* sim.start("n1", { id })
+        yield* sim.advance("10 seconds")
+      }
+      yield* sim.advance("2 minutes")
+      assert.lengthOf(yield* sim.on("n0", records), 3)
+    }))
+
   it("restarts a crashed cluster at the same addresses, although one node cannot reach the store", () =>
     simulate({ parts, nodes: 3 }, function*(sim) {
       yield* write(sim)
