@@ -33,23 +33,41 @@ describe("Simulation", () => {
     assert.notStrictEqual(hashOf({ trace: false, isObserved: false }), withChanges)
   })
 
-  it.each(["NodeCrashed", "DatagramSent"])("an observer that ends at %s does not hide it from the next one", (tag) => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
-      Effect.gen(function*() {
-        const seen = Latch.makeUnsafe()
-        let first: SimulationEvent | undefined
-        const observeOnce = sim.observe((event) => {
-          if (event._tag !== tag) return
-          first ??= event
-          seen.openUnsafe()
-        })
-        yield* Effect.forkChild(Effect.scoped(Effect.andThen(observeOnce, seen.await)), { startImmediately: true })
-        const events: Array<SimulationEvent> = []
-        yield* sim.observe((event) => events.push(event))
-        yield* sim.crash("n1")
-        yield* sim.advance("2 seconds")
-        assert.deepInclude(events, first)
-      }))
+  describe.each(["NodeCrashed", "DatagramSent"])("an observer that ends at the event %s", (tag) => {
+    /** Crashes a node. Returns the events of `count` short observers in a row, and those of a lasting observer. */
+    const observeCrash = (count: number) =>
+      Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+        Effect.gen(function*() {
+          const short: Array<SimulationEvent> = []
+          const lasting: Array<SimulationEvent> = []
+          const observeOnce = Effect.scoped(Effect.gen(function*() {
+            const seen = Latch.makeUnsafe()
+            yield* sim.observe((event) => {
+              if (event._tag !== tag) return
+              short.push(event)
+              seen.openUnsafe()
+            })
+            yield* seen.await
+          }))
+          yield* Effect.forkChild(Effect.replicateEffect(observeOnce, count), { startImmediately: true })
+          yield* sim.observe((event) => {
+            if (event._tag === tag) lasting.push(event)
+          })
+          yield* sim.crash("n1")
+          yield* sim.advance("2 seconds")
+          return { short, lasting }
+        }))
+
+    it("does not hide the event from the next observer", () => {
+      const { lasting, short } = observeCrash(1)
+      assert.isDefined(short[0])
+      assert.deepStrictEqual(lasting[0], short[0])
+    })
+
+    it("does not get the event again if it observes anew", () => {
+      const { lasting, short } = observeCrash(2)
+      assert.deepStrictEqual(short, lasting.slice(0, 2))
+    })
   })
 
   it("starts all nodes, and they join through the first node", () => {

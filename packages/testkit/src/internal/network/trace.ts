@@ -1,6 +1,7 @@
 /** Hashes the events on a simulated network and passes them to observers. */
 import type { Address } from "@effect-gossip/core/Address"
 import type { DropReason, Event, Outcome } from "../../SimulatedNetwork.ts"
+import { Observers } from "../observers.ts"
 import { TraceHash } from "../traceHash.ts"
 import type { Timing } from "../virtualTime/timing.ts"
 import type { Endpoints } from "./endpoints.ts"
@@ -44,8 +45,7 @@ export const codes: {
 
 export class NetworkTrace {
   readonly hash = new TraceHash()
-  /** This is a set, because an observer can remove itself during an event. An array would then skip the next one. */
-  private readonly observers = new Set<{ readonly onEvent: (event: Event) => void }>()
+  readonly observers = new Observers<Event>()
   private readonly timing: Timing
   private readonly start: number
   private readonly endpoints: Endpoints
@@ -63,7 +63,7 @@ export class NetworkTrace {
 
   /** Whether there are observers. Without observers, the network creates no event objects. */
   get isObserved(): boolean {
-    return this.observers.size > 0
+    return !this.observers.isEmpty
   }
 
   /** Adds an event to the hash. `from` is the hash of the sender's address. */
@@ -78,7 +78,7 @@ export class NetworkTrace {
 
   /** Passes an event to the observers. */
   emit(event: Event): void {
-    for (const { onEvent } of this.observers) onEvent(event)
+    this.observers.emit(event)
   }
 
   /** Adds a note to the hash and passes it to the observers. A note is free text, for example about a partition. */
@@ -95,14 +95,5 @@ export class NetworkTrace {
     this.hash.millis(this.at())
     this.hash.int(this.endpoints.hashOf(from))
     this.hash.text(answer)
-  }
-
-  /** Adds an observer, and returns a function that removes it. */
-  observe(onEvent: (event: Event) => void): () => void {
-    const observer = { onEvent }
-    this.observers.add(observer)
-    return () => {
-      this.observers.delete(observer)
-    }
   }
 }

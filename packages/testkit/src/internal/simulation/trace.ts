@@ -7,6 +7,7 @@ import type * as Scope from "effect/Scope"
 import type { SimulatedNetwork } from "../../SimulatedNetwork.ts"
 import type { ApplicationEvent, NodeEvent, SimulationEvent } from "../../SimulationEvent.ts"
 import type { VirtualTime } from "../../VirtualTime.ts"
+import { Observers } from "../observers.ts"
 import { TraceHash } from "../traceHash.ts"
 
 type Observer = (event: SimulationEvent) => void
@@ -16,8 +17,7 @@ export class Trace {
   muted = 0
   /** Receives the actions of the application for a timeline. If it is undefined, the actions are not even formatted. */
   recorder: Observer | undefined
-  /** This is a set, because an observer can remove itself during an event. An array would then skip the next one. */
-  private readonly observers = new Set<Observer>()
+  private readonly observers = new Observers<SimulationEvent>()
   private readonly nodeEvents = new TraceHash()
   private readonly network: SimulatedNetwork["Service"]
   private readonly virtualTime: VirtualTime["Service"] | undefined
@@ -37,7 +37,7 @@ export class Trace {
     const at = this.network.now()
     this.nodeEvents.millis(at)
     this.nodeEvents.text(JSON.stringify(event))
-    for (const observer of this.observers) observer({ at, ...event })
+    this.observers.emit({ at, ...event })
   }
 
   /** Passes an event to the recorder only, and leaves the hash as it is. */
@@ -55,14 +55,7 @@ export class Trace {
       }
     }
     return Effect.andThen(
-      Effect.acquireRelease(
-        Effect.sync(() => {
-          this.observers.add(observer)
-        }),
-        () => Effect.sync(() => {
-          this.observers.delete(observer)
-        })
-      ),
+      this.observers.add(observer),
       this.network.observe((event) => {
         if (event._tag !== "Note" || this.muted === 0) observer(event)
       })
