@@ -92,7 +92,8 @@ class Staleness {
  *
  * A stale record must stay if a member has its address, even a suspected one. That member may only be cut off from the
  * store, and a new node must still find it. But if a fresh record has the same address, a new process has taken that
- * address, and the stale record can be deleted. Otherwise a crash loop would leave one record for each restart.
+ * address, and the stale record can be deleted. Without this rule, a crash loop would leave one record for each restart,
+ * because the new processes do not live long enough to delete the old records themselves.
  */
 const findAbandoned = (entries: ReadonlyArray<Entry>, staleness: Staleness, self: Self | undefined) => {
   const addressOf = ({ value }: Entry) => Option.getOrUndefined(decode(value))?.address
@@ -176,8 +177,8 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     const checkRecord = Effect.fnUntraced(function*(entry: Entry) {
       if (!staleness.isStale(entry)) return true
       if (abandoned.has(entry)) yield* store.delete(entry.key, entry.version)
-      // Leave a stale record out of the result, even if it stays in the store, unless a second read shows a renewal. It
-      // could be that of a crashed process, and this node would otherwise wait for that process without end.
+      // Leave a stale record out of the result, even if it stays in the store, unless a second read shows a renewal.
+      // The record could belong to a crashed process, and this node would otherwise wait for that process without end.
       return yield* hasChanged(entry)
     })
     const live = yield* Effect.filter(canExpire, checkRecord, { concurrency: 8 })
