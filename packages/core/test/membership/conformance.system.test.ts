@@ -8,7 +8,8 @@ for (const name of scaled(["Swim"], Object.keys(protocols))) {
     MembershipSuite.suite(name, {
       ...protocols[name]!(nodes).options,
       nodes: [nodes],
-      timeout: scaled("1 minute", "20 minutes")
+      // The long partition of 200 nodes with ClusterBus can take about 20 minutes of real time.
+      timeout: scaled("1 minute", "1 hour")
     })
   }
 }
