@@ -7,7 +7,7 @@ import { run } from "../../../packages/core/test/membership/cluster/deploys.ts"
 import { document } from "../../../packages/core/test/observability/observing.ts"
 
 const leaseNames = ({ sections }: Status.Document) =>
-  (sections["leases"] as Array<{ name: string }>).map(({ name }) => name)
+  (sections["@effect-gossip/lease/leases"] as Array<{ name: string }>).map(({ name }) => name)
 
 describe("the status document", () => {
   it("describes the leases of a node", () =>
@@ -25,6 +25,19 @@ describe("the status document", () => {
         assert.deepStrictEqual(leaseNames(status), ["job"])
         assert.sameMembers(status.events.map(({ kind }) => kind), ["Joined", "LeaseGranted"])
         assert.deepStrictEqual([status.problems, status.notReady, status.stalls], [[], [], []])
+      })
+    ))
+
+  it("keeps the leases beside a section of the application that is named leases", () =>
+    run(
+      { nodes: 1, layer: LeaseTest.layer() },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", Effect.forkScoped(Lease.withLease("job", Effect.never)))
+        yield* sim.on("n0", Status.addSection("leases", Schema.String, Effect.succeed("12 flats")))
+        yield* sim.advance("3 seconds")
+        const status = yield* sim.peek("n0", document)
+        assert.strictEqual(status.sections["leases"], "12 flats")
+        assert.deepStrictEqual(leaseNames(status), ["job"])
       })
     ))
 

@@ -95,7 +95,7 @@ describe("shards", () => {
   const hosting = (tick: number, hosts: Record<string, ReadonlyArray<number>>, total = 4) =>
     overviewOf(
       ...Object.entries(hosts).map(([name, hosted]) =>
-        report(name, tick, { sections: { shards: [{ group: "g", total, hosted }] } })
+        report(name, tick, { sections: { "@effect-gossip/cluster/shards": [{ group: "g", total, hosted }] } })
       )
     )
   const arrived = (...all: ReadonlyArray<Overview.Document>) =>
@@ -130,13 +130,23 @@ describe("durable entities", () => {
     refusedWrites: 1
   })
   const first = overviewOf(
-    report("a", 0, { sections: { "entities/Cart": row("Cart", 10, 100) } }),
-    report("b", 0, { sections: { "entities/Cart": row("Cart", 10, 300), "entities/Order": row("Order", 0, 0) } })
+    report("a", 0, { sections: { "@effect-gossip/cluster/entities/Cart": row("Cart", 10, 100) } }),
+    report("b", 0, {
+      sections: {
+        "@effect-gossip/cluster/entities/Cart": row("Cart", 10, 300),
+        "@effect-gossip/cluster/entities/Order": row("Order", 0, 0)
+      }
+    })
   )
   const later = (tick: number) =>
     overviewOf(
-      report("a", tick, { sections: { "entities/Cart": row("Cart", 16, 112) } }),
-      report("b", tick, { sections: { "entities/Cart": row("Cart", 12, 320), "entities/Order": row("Order", 0, 0) } })
+      report("a", tick, { sections: { "@effect-gossip/cluster/entities/Cart": row("Cart", 16, 112) } }),
+      report("b", tick, {
+        sections: {
+          "@effect-gossip/cluster/entities/Cart": row("Cart", 12, 320),
+          "@effect-gossip/cluster/entities/Order": row("Order", 0, 0)
+        }
+      })
     )
 
   it("adds the rows of all nodes, and weights the commit time by the commits", () => {

@@ -71,7 +71,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
         membership: "Swim",
         protection: "cluster key",
         seeds: "gossip.default.svc:7946",
-        leases: "the lease store 5f1c9a"
+        "@effect-gossip/lease/leases": "the lease store 5f1c9a"
       },
       members: all.map((member) => ({
         name: nameOf(member),
@@ -102,13 +102,15 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
         }
       ],
       sections: {
-        leases: index < 2 ? [{ name: ["daily-report", "mailer"][index]!, token: 1_806_864_191_521 + index }] : [],
-        shards: [{
+        "@effect-gossip/lease/leases": index < 2
+          ? [{ name: ["daily-report", "mailer"][index]!, token: 1_806_864_191_521 + index }]
+          : [],
+        "@effect-gossip/cluster/shards": [{
           group: "default",
           total: 300,
           hosted: range(300).map((id) => id + 1).filter((id) => hostOf(id) === index)
         }],
-        "entities/Cart": {
+        "@effect-gossip/cluster/entities/Cart": {
           type: "Cart",
           active: 412 + 37 * index,
           commits: counter(45),
@@ -116,7 +118,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
           overdueTimers: 0,
           refusedWrites: 0
         },
-        "entities/Order": {
+        "@effect-gossip/cluster/entities/Order": {
           type: "Order",
           active: 58 + 5 * index,
           commits: counter(6),
@@ -233,16 +235,18 @@ export const overviews = {
       settings: { [hostileText]: hostileText },
       sections: {
         [hostileText]: [hostileText],
-        leases: [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],
-        shards: [{ group: hostileText, total: Number.MAX_SAFE_INTEGER, hosted: [-1, 5, 5] }],
-        ...Object.fromEntries([1e300, -1e300].map((commitMillis) => [`entities/${commitMillis}`, {
-          type: hostileText,
-          active: Number.MAX_SAFE_INTEGER,
-          commits: 1,
-          commitMillis,
-          overdueTimers: Number.MAX_SAFE_INTEGER,
-          refusedWrites: -1
-        }]))
+        "@effect-gossip/lease/leases": [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],
+        "@effect-gossip/cluster/shards": [{ group: hostileText, total: Number.MAX_SAFE_INTEGER, hosted: [-1, 5, 5] }],
+        ...Object.fromEntries(
+          [1e300, -1e300].map((commitMillis) => [`@effect-gossip/cluster/entities/${commitMillis}`, {
+            type: hostileText,
+            active: Number.MAX_SAFE_INTEGER,
+            commits: 1,
+            commitMillis,
+            overdueTimers: Number.MAX_SAFE_INTEGER,
+            refusedWrites: -1
+          }])
+        )
       },
       events: [1e300, -1e300, start].map((at) => ({
         at,

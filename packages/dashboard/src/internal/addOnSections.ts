@@ -1,6 +1,8 @@
 /**
  * Reads the sections that the add-ons put into a status document, for the dashboard and for the command line tool. The
  * functions skip malformed rows, and limit the number of rows, because the document comes from another process.
+ *
+ * The names of these sections begin with `@effect-gossip/`, so that an application can name its own section `leases`.
  */
 import type * as Status from "@effect-gossip/core/node/Status"
 import * as Schema from "effect/Schema"
@@ -31,21 +33,25 @@ const Entities = Schema.Struct({
   refusedWrites: Count
 })
 
-/** Each type of durable entities has a section, such as `entities/Cart`. */
-const entityPrefix = "entities/"
+const leasesSection = "@effect-gossip/lease/leases"
+const shardsSection = "@effect-gossip/cluster/shards"
+
+/** Each type of durable entities has a section, such as `@effect-gossip/cluster/entities/Cart`. */
+const entityPrefix = "@effect-gossip/cluster/entities/"
 
 export const isOfAddOn = (section: string): boolean =>
-  section === "leases" || section === "shards" || section.startsWith(entityPrefix)
+  section === leasesSection || section === shardsSection || section.startsWith(entityPrefix)
 
-export const usesLeases = ({ sections }: Status.Document): boolean => "leases" in sections
+export const usesLeases = ({ sections }: Status.Document): boolean => leasesSection in sections
 
-export const usesShards = ({ sections }: Status.Document): boolean => "shards" in sections
+export const usesShards = ({ sections }: Status.Document): boolean => shardsSection in sections
 
 const rowsIn = (section: unknown, max: number): Array<unknown> => Array.isArray(section) ? section.slice(0, max) : []
 
-export const leasesOf = ({ sections }: Status.Document) => rowsIn(sections["leases"], 4096).filter(Schema.is(Lease))
+export const leasesOf = ({ sections }: Status.Document) =>
+  rowsIn(sections[leasesSection], 4096).filter(Schema.is(Lease))
 
-export const shardsOf = ({ sections }: Status.Document) => rowsIn(sections["shards"], 64).filter(Schema.is(Shards))
+export const shardsOf = ({ sections }: Status.Document) => rowsIn(sections[shardsSection], 64).filter(Schema.is(Shards))
 
 export const entitiesOf = ({ sections }: Status.Document) =>
   Object.entries(sections).flatMap(([name, row]): Array<unknown> => name.startsWith(entityPrefix) ? [row] : [])
