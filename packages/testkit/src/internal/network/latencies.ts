@@ -6,6 +6,8 @@ import type * as Random from "effect/Random"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { constant, type Input, type Latency } from "../../Latency.ts"
+import { millis } from "../faults/faultFields.ts"
+import { findUnknownOption, findUnknownUnit, type OptionNames } from "../optionNames.ts"
 import { exp, ln } from "./math.ts"
 
 /** Maximum latency, in milliseconds: a day. The limit keeps sums of latencies exact. */
@@ -32,6 +34,8 @@ export type Sampler = (random: Random.Random) => number
  */
 export const sampler = (input: Input): Result.Result<Sampler, string> =>
   Result.gen(function*() {
+    const problem = describeUnknownField(input)
+    if (problem !== undefined) return yield* Result.fail(problem)
     const latency = isLatency(input) ? input : constant(input as Duration.Input)
     switch (latency._tag) {
       case "Constant": {
@@ -63,9 +67,10 @@ export const sampler = (input: Input): Result.Result<Sampler, string> =>
     }
   })
 
-/** Converts a latency to JSON. Durations become milliseconds. */
+/** Converts a latency to JSON. Durations become milliseconds. Throws a `RangeError` for an unknown field. */
 export const encode = (input: Input): Encoded => {
-  const millis = (duration: Duration.Input) => Duration.toMillis(Duration.fromInputUnsafe(duration))
+  const problem = describeUnknownField(input)
+  if (problem !== undefined) throw new RangeError(`latency, ${problem}`)
   if (!isLatency(input)) return millis(input as Duration.Input)
   switch (input._tag) {
     case "Constant":
@@ -83,6 +88,24 @@ export const encode = (input: Input): Encoded => {
 const normalP99 = 2.3263478740408408
 
 const isLatency = (input: Input): input is Latency => Predicate.hasProperty(input, "_tag")
+
+const fieldNames: { readonly [Distribution in Latency as Distribution["_tag"]]: OptionNames<Distribution> } = {
+  Constant: { _tag: true, duration: true },
+  Uniform: { _tag: true, min: true, max: true },
+  LogNormal: { _tag: true, median: true, p99: true },
+  Exponential: { _tag: true, mean: true, min: true }
+}
+
+/**
+ * Describes a field that a latency does not have. For example, `{ min: 10, max: 50 }` lacks the `_tag` of a
+ * distribution, and would count as a duration of 0.
+ */
+const describeUnknownField = (input: Input): string | undefined => {
+  // The callers deal with an unknown distribution.
+  if (isLatency(input) && !Object.hasOwn(fieldNames, input._tag)) return undefined
+  const unknown = isLatency(input) ? findUnknownOption(input, fieldNames[input._tag]) : findUnknownUnit(input)
+  return unknown === undefined ? undefined : `option ${unknown.option}: ${unknown.problem}`
+}
 
 const toMillis = (name: string, input: Duration.Input): Result.Result<number, string> => {
   const duration = Duration.fromInput(input)

@@ -3,6 +3,7 @@ import type { Address } from "@effect-gossip/core/Address"
 import * as Result from "effect/Result"
 import type * as Latency from "../../Latency.ts"
 import type { Link } from "../../SimulatedNetwork.ts"
+import { findUnknownOption } from "../optionNames.ts"
 import * as Latencies from "./latencies.ts"
 import * as LinkSet from "./linkSet.ts"
 
@@ -33,11 +34,8 @@ export interface InvalidSetting {
 /** Validates the properties that `options` contains, and converts them to the form of `CompiledLink`. */
 export const compile = (options: Partial<Link>): Result.Result<Partial<CompiledLink>, InvalidSetting> =>
   Result.gen(function*() {
-    const known = Object.keys(compilers)
-    const unknown = Object.keys(options).find((option) => !known.includes(option))
-    if (unknown !== undefined) {
-      return yield* Result.fail({ option: unknown, problem: `a link has no such option. Known: ${known.join(", ")}` })
-    }
+    const unknown = findUnknownOption(options, compilers)
+    if (unknown !== undefined) return yield* Result.fail(unknown)
     const link: Partial<CompiledLink> = {}
     for (const option of Object.keys(compilers) as Array<keyof Link>) {
       if (option in options) Object.assign(link, yield* compileOption(option, options))
@@ -68,6 +66,8 @@ const compilers: { readonly [K in keyof Link]: Compiler<Link[K]> } = {
   duplication: (value, option) => Result.map(probability(value, option), (duplication) => ({ duplication })),
   reordering: (value, option) =>
     Result.gen(function*() {
+      const unknown = findUnknownOption(value, { probability: true, delay: true })
+      if (unknown !== undefined) return yield* Result.fail({ ...unknown, option: `${option}.${unknown.option}` })
       const delay = yield* latency(value.delay, `${option}.delay`)
       const reordering = yield* probability(value.probability, `${option}.probability`)
       return { delay, reordering }

@@ -6,49 +6,48 @@ import * as Gossip from "@effect-gossip/core/Gossip"
 import { findUnknown } from "@effect-gossip/core/internal/testing"
 import * as Effect from "effect/Effect"
 import type { ProgramOptions, RunOptions } from "../../Simulation.ts"
+import { findUnknownOption, type UnknownOption, unknownOption } from "../optionNames.ts"
 import { InvalidOption, SimulationError } from "./errors.ts"
 
 /** The options of all ways to run a simulation, so that a search and its replay can share one object. */
-const simulationOptions = Object.keys(
-  {
-    nodes: true,
-    seed: true,
-    link: true,
-    gossip: true,
-    parts: true,
-    layer: true,
-    addresses: true,
-    hosts: true,
-    start: true,
-    allowDefects: true,
-    minimumLogLevel: true,
-    trace: true,
-    faults: true,
-    invariants: true,
-    checkEvery: true,
-    settle: true,
-    atMost: true,
-    hostAccess: true,
-    seeds: true,
-    maxShrinks: true,
-    onRun: true,
-    title: true,
-    program: true
-  } satisfies Record<keyof RunOptions | keyof ProgramOptions<never, never, never, never>, true>
-)
+const simulationOptions = {
+  nodes: true,
+  seed: true,
+  link: true,
+  gossip: true,
+  parts: true,
+  layer: true,
+  addresses: true,
+  hosts: true,
+  start: true,
+  allowDefects: true,
+  minimumLogLevel: true,
+  trace: true,
+  faults: true,
+  invariants: true,
+  checkEvery: true,
+  settle: true,
+  atMost: true,
+  hostAccess: true,
+  seeds: true,
+  maxShrinks: true,
+  onRun: true,
+  title: true,
+  program: true
+} satisfies Record<keyof RunOptions | keyof ProgramOptions<never, never, never, never>, true>
 
-const refuse = (option: string, known: ReadonlyArray<string>) => {
-  const problem = `the simulator does not know this option. Known: ${known.join(", ")}`
-  return Effect.fail(new SimulationError({ reason: new InvalidOption({ option, problem }) }))
+const refuse = (unknown: UnknownOption) => Effect.fail(new SimulationError({ reason: new InvalidOption(unknown) }))
+
+/** Fails if the name of an option is not a key of `known`. */
+export const checkOptions = (options: object, known: object): Effect.Effect<void, SimulationError> => {
+  const unknown = findUnknownOption(options, known)
+  return unknown === undefined ? Effect.void : refuse(unknown)
 }
 
-export const checkSimulationOptions = (options: object): Effect.Effect<void, SimulationError> => {
-  const unknown = Object.keys(options).find((option) => !simulationOptions.includes(option))
-  return unknown === undefined ? Effect.void : refuse(unknown, simulationOptions)
-}
+export const checkSimulationOptions = (options: object) => checkOptions(options, simulationOptions)
 
 /** Checks the value of the option `gossip` for one node. */
 export const checkGossipOptions = (options: object): Effect.Effect<void, SimulationError> => {
   const [unknown] = findUnknown(Gossip.Options.ast, options, "gossip.")
-  return unknown === undefined ? Effect.void : refuse(unknown.option, unknown.known)
+  return unknown === undefined ? Effect.void : refuse(unknownOption(unknown.option, unknown.known))
 }
