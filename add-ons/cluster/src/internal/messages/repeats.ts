@@ -8,10 +8,14 @@
  *                   <-   interrupted by fiber -1, or by fiber -2 after the loss of the lock
  *   the same call   ->   the current owner of the shard
  * ```
+ *
+ * The client also gets a marked reply from its own process, if a connection error has lost the reply of the runner (see
+ * `runner/outgoingCalls.ts`).
  */
 import * as Cause from "effect/Cause"
 import { Abandon } from "effect/cluster/ClusterSchema"
 import * as Reply from "effect/cluster/Reply"
+import type { Snowflake } from "effect/cluster/Snowflake"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Predicate from "effect/Predicate"
@@ -42,6 +46,10 @@ const lostLockMark = -2
 
 export const mark = <R extends Rpc.Any>({ id, requestId }: Reply.WithExit<R>, holdsLock: boolean): Reply.Reply<R> =>
   new Reply.WithExit({ id, requestId, exit: Exit.interrupt(holdsLock ? repeatMark : lostLockMark) })
+
+/** Returns a marked reply for a request whose own reply was lost, so that the client repeats the call. */
+export const markRequest = <R extends Rpc.Any>({ requestId }: { readonly requestId: Snowflake }): Reply.Reply<R> =>
+  new Reply.WithExit({ id: requestId, requestId, exit: Exit.interrupt(repeatMark) })
 
 export const hasLostLock = (cause: Cause.Cause<unknown>): boolean => Cause.interruptors(cause).has(lostLockMark)
 
