@@ -15,6 +15,7 @@ import * as Predicate from "effect/Predicate"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { ReportDefect } from "./defects.ts"
+import { logFailure } from "./logFailure.ts"
 import { monotonicMillis } from "./monotonicTime.ts"
 
 /** Length of a window of the log's rate limit, in milliseconds. */
@@ -140,7 +141,7 @@ export class Listeners {
   }
 
   #logError(text: string, cause: Cause.Cause<unknown>, annotations: Record<string, unknown>): Effect.Effect<void> {
-    return Effect.annotateLogs(Effect.logError(text, cause), { ...this.#annotations, ...annotations })
+    return Effect.annotateLogs(logFailure(text, cause), { ...this.#annotations, ...annotations })
   }
 }
 

@@ -6,6 +6,7 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import { type Ended, GaveUp, GossipError } from "../../internal/errors.ts"
+import { logFailure } from "../../internal/logFailure.ts"
 import * as GossipMetrics from "../../internal/metrics.ts"
 import type { Diagnosis, Status } from "../Status.ts"
 import type { Counters } from "./counters.ts"
@@ -46,10 +47,10 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
     const cause = Cause.die(defect)
     counters.drop("Defect")
     if (supervised.end !== undefined) {
-      return yield* Effect.logError(`the protocol ${name} failed with a defect while it was stopping`, cause)
+      return yield* logFailure(`the protocol ${name} failed with a defect while it was stopping`, cause)
     }
     reportProblem(`the protocol ${name} has had a defect`, { kind: "Defect", about: name, remedy })
-    yield* Effect.logError(
+    yield* logFailure(
       `the protocol ${name} has a defect, and restarts without the input that caused it. ${report}`,
       cause
     )
@@ -63,6 +64,6 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
     )
     yield* isEssential
       ? Effect.logFatal(`${text}, so the node ends. Restart the process. ${report}`, cause)
-      : Effect.logError(`${text}. Restart the process. ${report}`, cause)
+      : logFailure(`${text}. Restart the process. ${report}`, cause)
   })
 }
