@@ -10,7 +10,7 @@ it.effect.each(Object.keys(unprintableErrors))(
     const lines: Array<string> = []
     const handled: Array<number> = []
     const handle = (element: number) =>
-      element === 1 ? Effect.fail(unprintableErrors[name]) : Effect.sync(() => handled.push(element))
+      element === 1 ? Effect.fail(unprintableErrors[name]!) : Effect.sync(() => handled.push(element))
     const logger = Logger.map(Logger.formatSimple, (line) => lines.push(line))
     yield* Effect.provide(Gossip.listen(Stream.make(1, 2), handle), Logger.layer([logger]))
     yield* TestClock.adjust(0)

@@ -125,7 +125,7 @@ describe("Transport.fromMessages with a `send` that waits", () => {
    * A transport whose `send` runs `wait` for the frozen peer. For each call, `calls` has the peer and the last
    * byte of each message, and `sizes` has the number of bytes.
    */
-  const withWait = Effect.fnUntraced(function*(wait: Effect.Effect<void, unknown>) {
+  const withWait = Effect.fnUntraced(function*(wait: Effect.Effect<void, string | object | symbol>) {
     const calls: Array<string> = []
     const sizes: Array<number> = []
     const transport = yield* fromMessages({
@@ -216,7 +216,7 @@ describe("Transport.fromMessages with a `send` that waits", () => {
   it.effect.each(Object.keys(unprintableErrors))(
     "fails each connection of a batch, and sends again, after `send` has failed or thrown with %s",
     Effect.fnUntraced(function*(name) {
-      const error = unprintableErrors[name]
+      const error = unprintableErrors[name]!
       const throwing = Effect.sync(() => {
         throw error
       })

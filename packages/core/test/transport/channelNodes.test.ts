@@ -86,15 +86,17 @@ it.effect.each([
   ({ address, reach }) => Effect.map(startAt(address, reach), (result) => assert.strictEqual(result, "started"))
 )
 
-type Inbox = Queue.Queue<readonly [Address.Address, Uint8Array], unknown>
+const makeInbox = Queue.unbounded<readonly [Address.Address, Uint8Array], string | object | symbol>()
+
+type Inbox = Effect.Success<typeof makeInbox>
 
 /** Starts the nodes `a` and `b` on a broker. `carry` decides when and whether the broker passes a message on. */
-const startOnBroker = Effect.fnUntraced(function*<A>(
-  application: Layer.Layer<A, Gossip.GossipError, Gossip.Services>,
+const startOnBroker = Effect.fnUntraced(function*<A, E>(
+  application: Layer.Layer<A, E, Gossip.Services>,
   carry: (message: Uint8Array) => Effect.Effect<Array<Uint8Array>>
 ) {
   const inboxes = new Map<string, Inbox>()
-  for (const address of ["a:1", "b:1"]) inboxes.set(address, yield* Queue.unbounded())
+  for (const address of ["a:1", "b:1"]) inboxes.set(address, yield* makeInbox)
   const node = (name: string) => {
     const address = Address.fromStringUnsafe(`${name}:1`)
     const send = Effect.fnUntraced(function*(to: Address.Address, bytes: Uint8Array) {
@@ -174,14 +176,15 @@ describe("a channel that closes", () => {
     fails: (inbox) => Queue.fail(inbox, "the broker is gone"),
     dies: (inbox) => Queue.failCause(inbox, Cause.die("broken")),
     "is interrupted": Queue.shutdown,
-    "fails with an unprintable error": (inbox) => Queue.fail(inbox, unprintableErrors["an error whose message throws"]),
-    "fails with a revoked proxy": (inbox) => Queue.fail(inbox, unprintableErrors["a revoked proxy"])
+    "fails with an unprintable error": (inbox) =>
+      Queue.fail(inbox, unprintableErrors["an error whose message throws"]!),
+    "fails with a revoked proxy": (inbox) => Queue.fail(inbox, unprintableErrors["a revoked proxy"]!)
   }
 
   it.effect.each(Object.keys(ends).flatMap((end) => [{ end, hasKey: false }, { end, hasKey: true }]))(
     "ends a node, and makes /live answer 503, if the stream $end (cluster key: $hasKey)",
     Effect.fnUntraced(function*({ end, hasKey }) {
-      const inbox: Inbox = yield* Queue.unbounded()
+      const inbox = yield* makeInbox
       const transport = yield* openChannel(Stream.fromQueue(inbox))
       const { context, failure, lines } = yield* startNode(transport, hasKey ? { keys: key } : {})
       const routes = yield* Effect.provideContext(
@@ -218,7 +221,7 @@ describe("a channel that closes", () => {
 
   it.effect("is no failure if a finalizer of the transport's scope ends the stream before the node stops", () =>
     Effect.gen(function*() {
-      const inbox: Inbox = yield* Queue.unbounded()
+      const inbox = yield* makeInbox
       const scope = yield* Scope.make()
       const transport = yield* Scope.provide(openChannel(Stream.fromQueue(inbox)), scope)
       yield* Scope.addFinalizer(scope, Effect.andThen(Queue.shutdown(inbox), Effect.yieldNow))
@@ -230,10 +233,14 @@ describe("a channel that closes", () => {
 
   it.effect("is no failure while the node leaves its cluster", () =>
     Effect.gen(function*() {
-      const inbox: Inbox = yield* Queue.unbounded()
-      const { context, failure, lines, stop } = yield* startNode(yield* openChannel(Stream.fromQueue(inbox)))
+      const inbox = yield* makeInbox
+      const transport = yield* openChannel(Stream.fromQueue(inbox))
+      const { context, failure, lines, stop } = yield* startNode(transport, { seeds: ["b:1"] })
+      // With this message, the leaving node waits for a seed that does not answer.
+      const topic = yield* Effect.provideContext(Layer.build(News.layer), context)
+      yield* Context.get(topic, News).publish(1)
       const stopping = yield* Effect.forkChild(stop, { startImmediately: true })
-      assert.isFalse(yield* Context.get(context, Readiness.Readiness).isReady)
+      assert.isUndefined(stopping.pollUnsafe())
       yield* Queue.shutdown(inbox)
       yield* Fiber.join(stopping)
       assert.strictEqual((yield* failure).reason._tag, "Stopped")
