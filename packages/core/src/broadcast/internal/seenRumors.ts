@@ -58,6 +58,16 @@ export class SeenRumors {
     this.#ids.add(id)
   }
 
+  /**
+   * Moves the times of the filter along with a forward jump of the rumor clock, so that the jump does not count as time
+   * that has passed. Otherwise the filter would forget ids early. It would not refuse their rumors either, because a
+   * peer still reports a low age, and so a copy seems to have been published after the jump.
+   */
+  onClockJump(millis: number): void {
+    this.#since += millis
+    this.#forgottenUntil += millis
+  }
+
   /** Takes over the state of another instance. */
   inherit(other: SeenRumors): void {
     this.#ids = other.#ids

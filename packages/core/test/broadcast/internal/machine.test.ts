@@ -138,6 +138,29 @@ describe("received rumors", () => {
     assert.strictEqual(network.machine.held.rumors, 0)
   })
 
+  it("a received rumor is not delivered again after the wall clock has jumped forward and back", () => {
+    const { lab: network } = lab()
+    network.receive(rumor(1))
+    for (const [id, jump] of [[2, 600_000], [3, 0], [4, 600_000]] as const) {
+      network.setClock(wallClock + jump)
+      network.receive(rumor(id))
+    }
+    network.advance(10_000)
+    network.receive(rumor(1, { age: 10_000 }))
+    assert.deepStrictEqual(network.delivered.map(({ id }) => id), [1, 2, 3, 4])
+  })
+
+  it("a rumor whose id a flood has displaced is not delivered again after the wall clock has jumped forward", () => {
+    const { lab: network } = lab({ maxSeen: 20, maxRumors: 5 })
+    for (let id = 0; id < 50; id++) {
+      network.advance(10)
+      network.receive(rumor(id))
+    }
+    network.setClock(wallClock + 600_000)
+    network.receive(rumor(0, { age: 490 }))
+    assert.lengthOf(network.delivered, 50)
+  })
+
   it("a received rumor is never delivered twice, even during a flood of rumors", () => {
     const { lab: network } = lab({ maxSeen: 20, maxRumors: 5 })
     for (let id = 0; id < 200; id++) {
