@@ -182,6 +182,20 @@ describe("order", () => {
         assert.deepStrictEqual(log, [1, 2, 3])
       })
   )
+
+  it.simulation(
+    "a new node keeps the order of an ended publisher after its clock has jumped forward",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* Effect.all([start(sim), publish(sim, "n0", [1, 2, 3]), sim.advance("5 seconds"), sim.join("new")])
+        const log = yield* follow(sim, "new")
+        yield* Effect.all([start(sim), publish(sim, "n0", [4, 5]), sim.advance("2 seconds"), sim.stop("n0")])
+        yield* sim.inject(Fault.clockJump("new", "10 minutes"))
+        yield* Effect.andThen(publish(sim, "n1", [6]), sim.advance("20 seconds"))
+        assert.deepStrictEqual(log.filter((entry) => entry !== "gap"), [4, 5, 6])
+      })
+  )
 })
 
 describe("a subscriber of a channel loses nothing", () => {

@@ -3,8 +3,9 @@ import * as Plant from "../../planted/plant.ts"
 import { bugs, find } from "./orderBugs.ts"
 import { search } from "./orderSearch.ts"
 
-// These seeds give brief faults, a stop during an outage, and a busy node. The run between zones has harsh faults.
-it.each([8, 11, 64])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
+// These seeds give brief faults, a stop during an outage, a busy node, and a jumping clock. The run between zones has
+// harsh faults.
+it.each([8, 11, 64, 33])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
   assert.isUndefined(search(seed))
 })
 
@@ -17,4 +18,9 @@ it("the search finds that no batch is held back", () => {
 it("the search finds that a busy node pauses anti-entropy for ever", { tags: "pinned-seed" }, () => {
   const found = Plant.during(bugs["a busy node pauses anti-entropy for ever"], () => search(64))
   assert.include(found ?? "nothing", "silent loss")
+})
+
+it("the search finds that a jump of the clock makes a node forget a publisher", { tags: "pinned-seed" }, () => {
+  const found = Plant.during(bugs["a jump of the clock makes a node forget a publisher"], () => search(33))
+  assert.include(found ?? "nothing", "reordered")
 })

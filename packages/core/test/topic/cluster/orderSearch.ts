@@ -1,10 +1,11 @@
 /**
  * A search for reordered, repeated and silently lost messages. It checks each accepted message at each subscriber, also
- * if the publisher has ended. The seed chooses the failure detector, the strategy, and one of three kinds of runs:
+ * if the publisher has ended. The seed chooses the failure detector, the strategy, and one of four kinds of runs:
  *
  * - **Mixed faults**: a few busy nodes suffer all kinds of faults and deploys, with or without zones.
  * - **An outage**: 3 to 12 nodes suffer one partition or pause, during which nodes crash, restart and are replaced.
  * - **A busy node**: a steady load keeps a slow node behind, and that node misses the last messages of a publisher.
+ * - **A jumping clock**: a new node gets only the last messages of a publisher. That publisher ends, and clocks jump.
  */
 import { ClusterBus, Heartbeat, Swim, Topic } from "@effect-gossip/core"
 import * as Fault from "@effect-gossip/testkit/Fault"
@@ -212,9 +213,43 @@ const busyNode = Effect.gen(function*(): Effect.fn.Return<Scenario> {
   }
 })
 
+/** The jumps of a wall clock, in milliseconds. Some are longer than the retention, and some than the `dedupWindow`. */
+const clockJumps = [-600_000, 20_000, 120_000, 600_000, 3_600_000]
+
+const jumpingClock = Effect.gen(function*(): Effect.fn.Return<Scenario> {
+  const stayers = namesOf(yield* Random.nextIntBetween(2, 4))
+  const run: Scenario["run"] = Effect.fnUntraced(function*(sim, history) {
+    yield* sim.on("publisher", history.publish("publisher"))
+    yield* sim.advance(yield* Random.nextIntBetween(4000, 10_000))
+    yield* sim.join("new")
+    yield* sim.advance("2 seconds")
+    yield* sim.on("publisher", history.publish("publisher"))
+    yield* sim.advance("1 second")
+    const end = yield* pick([sim.stop, sim.stop, sim.crash])
+    yield* end("publisher")
+    yield* Effect.ignore(sim.until(sim.isAgreed, { atMost: "30 seconds", every: "1 second" }))
+
+    yield* sim.inject(Fault.clockJump("new", yield* pick([600_000, ...clockJumps])))
+    yield* sim.inject(Fault.clockJump(yield* pick(stayers), yield* pick(clockJumps)))
+    // A node forgets ended publishers only when it hears of a new publisher or topic.
+    const publishOnNewTopic = Effect.provide(Load.use((topic) => topic.publish(0)), Load.layer)
+    yield* sim.on(yield* pick(["new", ...stayers]), Effect.orDie(publishOnNewTopic))
+    yield* sim.advance("10 seconds")
+  })
+  return {
+    nodes: [...stayers, "publisher"],
+    retention: 60_000,
+    traffic: { floods: 0, duration: 20_000, pause: 10_000 },
+    detector: yield* pick(detectors),
+    seeds: stayers,
+    run
+  }
+})
+
 const chooseScenario = (seed: number, hasZones: boolean) => {
   if (hasZones) return mixedFaults(seed, true)
   if (seed % 13 === 12) return busyNode
+  if (seed % 17 === 16) return jumpingClock
   // two of seven seeds have no shape, and get mixed faults
   const shape = shapes[seed % 7 - 2]
   return shape === undefined ? mixedFaults(seed, false) : outage(shape)
