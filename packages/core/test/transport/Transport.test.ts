@@ -232,6 +232,14 @@ describe("Transport.fromMessages with a `send` that waits", () => {
     })
   )
 
+  it.effect("goes on after `send` has returned a value that is no effect", () =>
+    Effect.gen(function*() {
+      const { calls, sendAll } = yield* withWait(Object.create(null))
+      sendAll(frozen, 1, 2)
+      yield* TestClock.adjust(0)
+      assert.deepStrictEqual(calls, ["frozen:1 1", "frozen:1 2"])
+    }))
+
   it.effect("goes on after a `send` that never ends and cannot be interrupted", () =>
     Effect.gen(function*() {
       const { calls, sendAll, transport } = yield* withWait(Effect.uninterruptible(Effect.never))
