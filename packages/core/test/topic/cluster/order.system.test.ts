@@ -196,6 +196,25 @@ describe("order", () => {
         assert.deepStrictEqual(log.filter((entry) => entry !== "gap"), [4, 5, 6])
       })
   )
+
+  it.simulation(
+    "a new node does not take a restarted publisher for ended after its clock has jumped forward",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* Effect.all([start(sim), publish(sim, "n0", [1]), sim.advance("1 second")])
+        yield* Effect.all([sim.stop("n0"), sim.start("n0"), sim.advance("5 seconds"), sim.join("new")])
+        const log = yield* follow(sim, "new")
+        yield* Effect.all([start(sim), publish(sim, "n0", [2]), sim.advance("2 seconds")])
+        // The node now fetches the message 1 of the former process, which seems newer than the message 2.
+        yield* sim.inject(Fault.clockJump("new", "10 minutes"))
+        yield* sim.advance("6 minutes")
+        const before = log.length
+        yield* Effect.andThen(publish(sim, "n1", [3]), sim.advance("1 second"))
+        yield* Effect.andThen(publish(sim, "n0", [4]), sim.advance("10 seconds"))
+        assert.deepStrictEqual(log.slice(before), [3, 4])
+      })
+  )
 })
 
 describe("a subscriber of a channel loses nothing", () => {
