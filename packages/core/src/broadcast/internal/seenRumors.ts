@@ -60,8 +60,10 @@ export class SeenRumors {
 
   /**
    * Moves the times of the filter along with a forward jump of the rumor clock, so that the jump does not count as time
-   * that has passed. Otherwise the filter would forget ids early. It would not refuse their rumors either, because a
-   * peer still reports a low age, and so a copy seems to have been published after the jump.
+   * that has passed. Otherwise the filter would forget ids early, and the node would deliver their rumors again.
+   *
+   * `isTooOld` would not prevent that. For example, the clock jumps by 10 minutes, and a peer then sends a copy with an
+   * age of 5 s. That copy seems to have been published after the jump, and so later than all forgotten rumors.
    */
   onClockJump(millis: number): void {
     this.#since += millis
