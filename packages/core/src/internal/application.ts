@@ -41,9 +41,22 @@ interface Conditions {
 /** The nodes for which the build of an application has failed or was interrupted. */
 const nodesWithFailedBuild = new WeakSet<Conditions>()
 
+/** For each node, the builds that use it and have not finished releasing their layers. */
+const buildsOfNode = new WeakMap<Conditions, Set<Build>>()
+
+/**
+ * Returns whether the node has applications, and all of them are releasing their layers. The node stops right after
+ * them. If only one of two applications stops, the node keeps running for the other one.
+ */
+export const areAllApplicationsStopping = (node: Conditions): boolean => {
+  const builds = [...buildsOfNode.get(node) ?? []]
+  return builds.length > 0 && builds.every(({ isReleasing }) => isReleasing)
+}
+
 /** One build of an application's layer. It ends when it succeeds, or when it has released its layers after a failure. */
 export class Build {
   hasEnded = false
+  isReleasing = false
   readonly #actions: Array<() => void> = []
   readonly #nodes = new WeakSet<Conditions>()
   /** Sets or clears the condition `started` that this build has added to each node. */
@@ -60,6 +73,8 @@ export class Build {
       this.#nodes.add(node)
       return Effect.map(node.add(started.name, started.reason), ({ setUnsafe }) => {
         this.#conditions.set(node, setUnsafe)
+        const builds = buildsOfNode.get(node) ?? new Set()
+        buildsOfNode.set(node, builds.add(this))
         if (this.hasEnded) setUnsafe(undefined)
         else this.onEnd(() => setUnsafe(undefined))
       })
@@ -79,6 +94,7 @@ export class Build {
    * failure. Effect then releases A too. The node must not be ready meanwhile, because a rolling deploy would continue.
    */
   beforeRelease(exit: Exit.Exit<unknown, unknown>): void {
+    this.isReleasing = true
     if (Exit.isSuccess(exit)) return
     for (const [node, setCondition] of this.#conditions) {
       if (nodesWithFailedBuild.has(node)) setCondition("the application has failed, and is shutting down its layers")
@@ -93,6 +109,7 @@ export class Build {
     const hasFailed = !this.hasEnded
     for (const [node, setCondition] of this.#conditions) {
       if (hasFailed) nodesWithFailedBuild.add(node)
+      buildsOfNode.get(node)?.delete(this)
       setCondition(undefined)
     }
     this.#conditions.clear()

@@ -231,6 +231,39 @@ describe("a channel that closes", () => {
       assert.notInclude(lines.join(), "channel")
     }))
 
+  /** Returns a function that starts applications on one node, and a layer whose finalizer closes that node's channel. */
+  const makeSharedNode = Effect.gen(function*() {
+    const inbox = yield* makeInbox
+    const Channel = Layer.effect(Transport.Transport, openChannel(Stream.fromQueue(inbox)))
+    const Node = Layer.provide(Gossip.layer({ name: "a" }), [Swim.layer(), Channel])
+    const closeChannel = Effect.andThen(Queue.shutdown(inbox), Effect.replicateEffect(Effect.yieldNow, 10))
+    const memoMap = yield* Layer.makeMemoMap
+    const startApplication = Effect.fnUntraced(function*(application: Layer.Layer<never>) {
+      const scope = yield* Scope.fork(yield* Effect.scope)
+      const context = yield* Layer.buildWithMemoMap(Gossip.provideNode(application, Node), memoMap, scope)
+      const failure = Effect.flip(Context.get(context, Membership.Membership).failure)
+      return { failure, stop: Scope.close(scope, Exit.void) }
+    })
+    return { startApplication, ClosesChannel: Layer.effectDiscard(Effect.addFinalizer(() => closeChannel)) }
+  })
+
+  it.effect("is no failure if a finalizer of the application ends the stream", () =>
+    Effect.gen(function*() {
+      const { ClosesChannel, startApplication } = yield* makeSharedNode
+      const { failure, stop } = yield* startApplication(ClosesChannel)
+      yield* stop
+      assert.strictEqual((yield* failure).reason._tag, "Stopped")
+    }))
+
+  it.effect("is a failure if one application stops, but another one still uses the node", () =>
+    Effect.gen(function*() {
+      const { ClosesChannel, startApplication } = yield* makeSharedNode
+      const stopping = yield* startApplication(ClosesChannel)
+      const staying = yield* startApplication(Layer.empty)
+      yield* stopping.stop
+      assert.strictEqual((yield* staying.failure).reason._tag, "GaveUp")
+    }))
+
   it.effect("is no failure while the node leaves its cluster", () =>
     Effect.gen(function*() {
       const inbox = yield* makeInbox
