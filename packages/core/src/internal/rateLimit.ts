@@ -13,6 +13,15 @@ export class RateLimit {
     this.#maxKeys = options.maxKeys
   }
 
+  /** Returns whether `take` would succeed now. */
+  hasRoom(key: string, now: number): boolean {
+    const period = this.#periods.get(key)
+    if (period !== undefined) return period.endsAt <= now || period.used < this.#limit
+    if (this.#periods.size < this.#maxKeys) return true
+    const [oldest] = this.#periods.values()
+    return oldest!.endsAt <= now
+  }
+
   /** Returns whether the key is still below its limit. If so, counts the amount. */
   take(key: string, amount: number, now: number): boolean {
     for (const [oldest, { endsAt }] of this.#periods) {

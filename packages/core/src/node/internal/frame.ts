@@ -115,8 +115,8 @@ export const assemble = (destination: number, messages: ReadonlyArray<Uint8Array
 export interface Decoder<A> {
   /** Returns `undefined` if the bytes are not a valid message. */
   readonly decode: (bytes: Uint8Array) => A | undefined
-  /** Returns whether to skip the message between `start` and `end`. It is called right before `decode`. */
-  readonly skips?: (frame: Uint8Array, start: number, end: number) => boolean
+  /** Runs right before `decode`, and may skip the message between `start` and `end`. Returns whether it has done so. */
+  readonly skip?: (frame: Uint8Array, start: number, end: number) => boolean
 }
 
 /**
@@ -142,7 +142,7 @@ export const decodeMessages = <A>(frame: Uint8Array, start: number, decoder: Dec
       dropped.push("Malformed")
       break
     }
-    if (decoder.skips?.(frame, offset, end) !== true) {
+    if (decoder.skip?.(frame, offset, end) !== true) {
       const bytes = frame.subarray(offset, end)
       const message = decoder.decode(bytes)
       if (message !== undefined) {

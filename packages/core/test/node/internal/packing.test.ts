@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
-import { pack } from "../../../src/node/internal/link/packing.ts"
+import { pack } from "../../../src/node/internal/link/outbox.ts"
 import { between } from "../../support/arbitraries.ts"
 
 const room = 100

@@ -1,0 +1,152 @@
+/**
+ * Limits the bytes that other hosts can make a node send, for all protocols. An attacker can forge the source of a
+ * datagram. If the node sent more bytes than it got, the attacker could use it to flood the host at that source. This is
+ * called amplification.
+ *
+ * There are two limits:
+ *
+ * - **An unknown peer gets at most as many bytes as it has sent.** An unknown peer, or stranger, is an address at which
+ *   the node knows no member. For example, a ping of 40 bytes allows an ack of up to 40 bytes. The node adds nothing to
+ *   the datagram of such an answer: neither the updates of the protocols, nor a probe.
+ * - **The answers to a member have a quota of 1 MiB per second.** Answers up to the size of the member's datagram are
+ *   free, so an attacker that uses up the quota cannot suppress acks.
+ *
+ * These are all the exceptions:
+ *
+ * | the node may also send    | to                                   | at most                   | because                           |
+ * | ------------------------- | ------------------------------------ | ------------------------- | --------------------------------- |
+ * | a challenge               | an unknown peer                      | once per minute           | a new member must be verified     |
+ * | a question of the search  | an unknown peer, if a peer is missing | once per 30 s            | it may be that peer, behind NAT   |
+ * | the probes of a check     | a peer that the node itself sends to | one check at a time       | they test sizes, and so are large |
+ * | a second copy of an ack   | the member that a probe claims to be | once for each such probe  | both nodes may be behind NAT      |
+ *
+ * A challenge is a message that tests whether a node exists at an address, such as `VerifyRequest`. A question is a
+ * `PathProbe` that asks a source which address it advertises (`paths/detours.ts`).
+ *
+ * This file counts the first two exceptions. The last two need no count, because a forged source cannot choose their
+ * recipient. `paths/path.ts` and `paths/detours.ts` send them.
+ *
+ * A connection needs no limit, because its handshake has shown that the peer really has its address.
+ */
+import type { Address } from "../../../Address.ts"
+import { RateLimit } from "../../../internal/rateLimit.ts"
+import { RecentMap } from "../../../internal/recentMap.ts"
+import { headerSize } from "../frame.ts"
+import type { DatagramOrigin, Origin } from "./answers.ts"
+
+// All times are in milliseconds, all sizes in bytes.
+
+const mebibyte = 1024 * 1024
+
+/**
+ * Maximum number of unknown peers for which the node stores a credit, which is the number of bytes that it may still
+ * send to them. The same limit applies to the unknown peers that get a challenge within one minute.
+ */
+const maxUnknownPeers = 1024
+
+/** Maximum credit of an unknown peer, so that an attacker cannot save credit for a burst. */
+const maxCredit = 4096
+
+/** Minimum time between two questions to one source, if the node has kept a message of that source. */
+const questionInterval = 400
+
+/** Minimum time between two questions to one source, in the search for a missing peer. */
+const searchInterval = 30_000
+
+/** Maximum number of sources that get a question within such an interval. */
+const maxAskedSources = 256
+
+/** A message that the node is about to send. */
+export interface Sending {
+  readonly to: Address
+  /** The size of the message, without the header of its datagram. */
+  readonly size: number
+  readonly isToUnknownPeer: boolean
+  readonly isChallenge: boolean
+  /** The origin of the frame that the message answers, if it is an answer. */
+  readonly origin: Origin | undefined
+}
+
+export class AmplificationLimits {
+  /** For each unknown peer: the bytes that it has sent, minus the bytes that it has received. */
+  readonly #credits = new RecentMap<Address, number>(maxUnknownPeers)
+  readonly #challenges = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxUnknownPeers })
+  readonly #quotas = new RateLimit({ limit: mebibyte, period: 1000, maxKeys: 16_384 })
+  /** The time of the last question to each source, the oldest first. */
+  readonly #askedAt = new RecentMap<Address, number>(maxAskedSources)
+
+  /** Called for each datagram of an unknown peer. */
+  addCredit(from: Address, size: number): void {
+    this.#credits.set(from, Math.min(maxCredit, this.#creditOf(from) + size))
+  }
+
+  // ---------------------------------------------------------------------------
+  // the messages of protocols
+  // ---------------------------------------------------------------------------
+
+  /** Returns whether a message is within the limits. If the node then sends it, it must call `charge`. */
+  allows({ isChallenge, isToUnknownPeer, origin, size, to }: Sending, now: number): boolean {
+    if (isToUnknownPeer) {
+      return headerSize + size <= this.#creditOf(to) || (isChallenge && this.#challenges.hasRoom(to, now))
+    }
+    return origin?._tag !== "Datagram" || size <= origin.unansweredBytes || this.#quotas.hasRoom(to, now)
+  }
+
+  /** Counts a message that `allows` has allowed. */
+  charge({ isToUnknownPeer, origin, size, to }: Sending, now: number): void {
+    if (isToUnknownPeer) return this.#chargeUnknownPeer(to, headerSize + size, now)
+    if (origin?._tag !== "Datagram") return
+    if (size <= origin.unansweredBytes) origin.unansweredBytes -= size
+    else this.#quotas.take(to, size, now)
+  }
+
+  #creditOf(peer: Address): number {
+    return this.#credits.get(peer) ?? 0
+  }
+
+  /** Uses up credit. A datagram that is larger than the credit also counts as the challenge of this minute. */
+  #chargeUnknownPeer(to: Address, size: number, now: number): void {
+    const credit = this.#creditOf(to)
+    if (size > credit) this.#challenges.take(to, 1, now)
+    if (credit > 0) this.#credits.set(to, Math.max(0, credit - size))
+  }
+
+  // ---------------------------------------------------------------------------
+  // questions to sources
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Counts a question to the source of a kept message. Returns false if the node must not ask now.
+   *
+   * A question up to the size of the source's datagram uses credit, like any answer. A larger one is allowed only as the
+   * challenge of this minute, even if the source has credit from earlier datagrams.
+   *
+   * @param size the size of the datagram with the question
+   */
+  takeQuestion({ source, unansweredBytes }: DatagramOrigin, size: number, now: number): boolean {
+    const isAnswerSized = size <= unansweredBytes
+    const hasCredit = isAnswerSized && size <= this.#creditOf(source)
+    const isAllowed = hasCredit || this.#challenges.hasRoom(source, now)
+    if (!isAllowed || !this.#isQuestionDue(source, questionInterval, now)) return false
+    if (isAnswerSized) this.#chargeUnknownPeer(source, size, now)
+    else this.#challenges.take(source, 1, now)
+    this.#askedAt.set(source, now)
+    return true
+  }
+
+  /** Counts a question in the search for a missing peer, which needs no credit. Returns false if it is too early. */
+  takeSearchQuestion(source: Address, now: number): boolean {
+    if (!this.#isQuestionDue(source, searchInterval, now)) return false
+    this.#askedAt.set(source, now)
+    return true
+  }
+
+  #isQuestionDue(source: Address, interval: number, now: number): boolean {
+    const askedAt = this.#askedAt.get(source)
+    if (askedAt !== undefined) return now - askedAt >= interval
+    if (this.#askedAt.size < maxAskedSources) return true
+    // The table is full, so this source can only take the place of the oldest one.
+    const [oldestAskedAt] = this.#askedAt.values()
+    return now - oldestAskedAt! >= interval
+  }
+}
