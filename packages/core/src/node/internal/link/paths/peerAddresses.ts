@@ -48,8 +48,16 @@ export type PeerRecord =
   | { readonly _tag: "Untried" }
   | { readonly _tag: "Direct" }
   | { readonly _tag: "OtherSource"; readonly source: Address; readonly hasAnswered: boolean }
-  | { readonly _tag: "Missing" }
+  | Missing
   | { readonly _tag: "Detour"; readonly source: Address; readonly hasAnswered: boolean }
+
+export interface Missing {
+  readonly _tag: "Missing"
+  /** The reason why the transport cannot send datagrams to the address, if it has given one. */
+  readonly sendProblem?: string | undefined
+  /** Whether a connection to the address has failed. If none has, the address may be right, and only UDP blocked. */
+  readonly hasConnectionFailed?: boolean | undefined
+}
 
 const untried: PeerRecord = { _tag: "Untried" }
 const direct: PeerRecord = { _tag: "Direct" }
@@ -136,9 +144,12 @@ export class PeerAddresses {
     this.#set(peer, { _tag: "OtherSource", source, hasAnswered: true })
   }
 
-  /** Neither datagrams nor connections reach the peer, or the transport cannot send to it. */
-  onUnreachable(peer: Address): void {
-    if (!this.hasAnswered(peer)) this.#set(peer, { _tag: "Missing" })
+  /** A check, a send or a connection to the peer has failed. `evidence` adds to what the record already says. */
+  onUnreachable(peer: Address, evidence?: Omit<Missing, "_tag">): void {
+    if (this.hasAnswered(peer)) return
+    const record = this.recordOf(peer)
+    const missing: Missing = record._tag === "Missing" ? record : { _tag: "Missing" }
+    this.#set(peer, { ...missing, ...evidence })
   }
 
   /** The node has asked a source, which says that it advertises the address of the peer. */
