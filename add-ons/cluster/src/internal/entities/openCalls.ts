@@ -92,22 +92,28 @@ export const keyOf = ({ entityId, entityType }: EntityAddress) => `${entityType.
 export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/cluster/internal/entities/openCalls", {
   make: Effect.gen(function*() {
     const holds = yield* HoldsLock
-    const entities = new Map<string, Map<Snowflake, Call>>()
+    /**
+     * The calls to each entity, by request id. After a connection error, a request arrives again with the same id, so
+     * one id can have several attempts. The oldest one comes first. Effect Cluster runs that one, and refuses the others.
+     */
+    const entities = new Map<string, Map<Snowflake, ReadonlyArray<Call>>>()
     return {
-      add: (request: Request, respond: Respond): Call => {
-        const key = keyOf(request.address)
-        const calls = entities.get(key) ?? new Map<Snowflake, Call>()
-        const call: Call = new Call(request.requestId, respond, () => holds(request.address.shardId), () => {
-          // Do not remove a newer entry. After a connection error, a request arrives again with the same id.
-          if (calls.get(request.requestId) !== call) return
-          calls.delete(request.requestId)
+      add: ({ address, requestId }: Request, respond: Respond): Call => {
+        const key = keyOf(address)
+        const calls = entities.get(key) ?? new Map<Snowflake, ReadonlyArray<Call>>()
+        const attempts = () => calls.get(requestId) ?? []
+        const call: Call = new Call(requestId, respond, () => holds(address.shardId), () => {
+          if (!attempts().includes(call)) return
+          const others = attempts().filter((attempt) => attempt !== call)
+          if (others.length > 0) calls.set(requestId, others)
+          else calls.delete(requestId)
           if (calls.size === 0) entities.delete(key)
         })
-        entities.set(key, calls.set(request.requestId, call))
+        entities.set(key, calls.set(requestId, [...attempts(), call]))
         return call
       },
-      get: ({ address, requestId }: Request) => entities.get(keyOf(address))?.get(requestId),
-      to: (address: EntityAddress) => [...entities.get(keyOf(address))?.values() ?? []]
+      get: ({ address, requestId }: Request) => entities.get(keyOf(address))?.get(requestId)?.[0],
+      to: (address: EntityAddress) => [...entities.get(keyOf(address))?.values() ?? []].flat()
     }
   })
 }) {

@@ -21,6 +21,8 @@ const Ordinary = Entity.make("Ordinary", [
   Add,
   Get,
   Rpc.make("Keep", adding).annotate(ClusterSchema.Persisted, true),
+  /** Has a defect after 1 s. */
+  Rpc.make("Throw"),
   Rpc.make("Watch", { success: Schema.Int, stream: true }),
   /** Adds 1, and fails with the error that a runner also uses for a refusal. */
   Rpc.make("Fail", { error: ClusterError.AlreadyProcessingMessage })
@@ -42,6 +44,7 @@ const ordinaries = Ordinary.toLayer(Effect.sync(() => {
     Add: ({ payload }) => add(payload.millis),
     Keep: ({ payload }) => add(payload.millis),
     Get: () => Effect.succeed(count),
+    Throw: () => Effect.delay(Effect.die("a bug"), "1 second"),
     Watch: () => Stream.make(7),
     Fail: ({ address, requestId }) =>
       Effect.andThen(add(0), Effect.fail(new ClusterError.AlreadyProcessingMessage({ address, envelopeId: requestId })))
@@ -139,6 +142,21 @@ it.simulation(
       const { ordinary } = yield* connect(sim)
       const error = yield* sim.on("n1", Effect.flip(Effect.timeout(ordinary.Fail(), "1 second")))
       assert.strictEqual(error._tag, "AlreadyProcessingMessage")
+      assert.strictEqual(yield* sim.on("n1", ordinary.Get()), 1)
+    })
+)
+
+it.simulation(
+  "a discarded call that always has a defect stops restarting its entity, although its repeat was refused",
+  optionsOf(true),
+  (sim) =>
+    Effect.gen(function*() {
+      const { ordinary } = yield* connect(sim)
+      yield* loseReply(sim, ordinary.Throw(undefined, { discard: true }))
+      yield* sim.advance("1 minute")
+      // Each restart of the entity sets its count back to 0.
+      yield* sim.on("n1", ordinary.Add({ millis: 0 }))
+      yield* sim.advance("20 seconds")
       assert.strictEqual(yield* sim.on("n1", ordinary.Get()), 1)
     })
 )
