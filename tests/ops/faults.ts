@@ -1,5 +1,5 @@
 /**
- * Breaks clusters of real processes in eleven ways. Each time, `effect-gossip doctor` must name the node and the cause,
+ * Breaks clusters of real processes in twelve ways. Each time, `effect-gossip doctor` must name the node and the cause,
  * and nothing else. It must report nothing about a healthy cluster, also during a deploy.
  */
 import { Effect } from "effect"
@@ -105,6 +105,17 @@ const network = Effect.fnUntraced(function*(application: Application) {
   yield* cluster.expectRecovery("with a working network")
 })
 
+/** The firewall of `c` denies outgoing UDP, first while `c` runs, and then from its start. */
+const firewall = Effect.fnUntraced(function*(application: Application) {
+  const { cluster, expect, machine, restart } = yield* threeMachines(application, 6)
+  yield* machine.refuse("meta l4proto udp")
+  yield* expect("a host that begins to refuse datagrams", "BlockedUdp", /UDP/)
+  yield* restart()
+  yield* expect("a host that refuses datagrams from the start", "BlockedUdp", /UDP/)
+  yield* machine.unblock
+  yield* cluster.expectRecovery("with a host that sends datagrams again")
+})
+
 /** Both faults begin after the join, and let the small datagrams of the failure detector pass. */
 const connections = Effect.fnUntraced(function*(application: Application) {
   const { assertLog, expect, machine } = yield* threeMachines(application, 5, { MESSAGE_SIZE: "5000" })
@@ -145,6 +156,7 @@ export const runFaults = Effect.fnUntraced(function*(application: Application) {
     settings: settings(application),
     addresses: addresses(application),
     network: network(application),
+    firewall: firewall(application),
     connections: connections(application),
     stalls: stalls(application)
   })

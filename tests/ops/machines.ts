@@ -30,6 +30,9 @@ export const makeNetwork = Effect.fnUntraced(function*(number: number) {
       /** Drops the arriving packets that match an expression of nftables. */
       block: (match: string) =>
         shell(`nft 'table ip fault { chain input { type filter hook input priority 0; iif eth0 ${match} drop; }; }'`),
+      /** Refuses to send the packets that match an expression of nftables. The sender of a datagram then gets EPERM. */
+      refuse: (match: string) =>
+        shell(`nft 'table ip fault { chain output { type filter hook output priority 0; oif eth0 ${match} drop; }; }'`),
       unblock: shell("nft flush ruleset"),
       unplug: run("ip", ["link", "set", port, "nomaster"]),
       plug: run("ip", ["link", "set", port, "master", bridge])
