@@ -6,27 +6,36 @@
  * There are two limits:
  *
  * - **An unknown peer gets at most as many bytes as it has sent.** An unknown peer, or stranger, is an address at which
- *   the node knows no member. For example, a ping of 40 bytes allows an ack of up to 40 bytes. The node adds nothing to
- *   the datagram of such an answer: neither the updates of the protocols, nor a probe.
+ *   the node knows no member, neither a live nor a dead one, and has not verified a new node either. For example, a
+ *   ping of 40 bytes allows an ack of up to 40 bytes. The node adds nothing to the datagram of such an answer: neither
+ *   the updates of the protocols, nor a probe. The bytes that the node may still send are the peer's "credit".
  * - **The answers to a member have a quota of 1 MiB per second.** Answers up to the size of the member's datagram are
  *   free, so an attacker that uses up the quota cannot suppress acks.
  *
- * These are all the exceptions:
+ * These are the exceptions to the limit for unknown peers:
  *
- * | the node may also send    | to                                   | at most                   | because                           |
- * | ------------------------- | ------------------------------------ | ------------------------- | --------------------------------- |
- * | a challenge               | an unknown peer                      | once per minute           | a new member must be verified     |
- * | a question of the search  | an unknown peer, if a peer is missing | once per 30 s            | it may be that peer, behind NAT   |
- * | the probes of a check     | a peer that the node itself sends to | one check at a time       | they test sizes, and so are large |
- * | a second copy of an ack   | the member that a probe claims to be | once for each such probe  | both nodes may be behind NAT      |
+ * | the node may also send                          | at most                    | because                       |
+ * | ----------------------------------------------- | -------------------------- | ----------------------------- |
+ * | a challenge, or a question about a kept message | one per minute and address | a new member must be verified |
+ * | a question, while any peer is missing           | one per 30 s and address   | the source may be that peer   |
  *
  * A challenge is a message that tests whether a node exists at an address, such as `VerifyRequest`. A question is a
- * `PathProbe` that asks a source which address it advertises (`paths/detours.ts`).
+ * `PathProbe` that asks a source which address it advertises (`paths/detours.ts`). `inbound.ts` explains kept messages.
  *
- * This file counts the first two exceptions. The last two need no count, because a forged source cannot choose their
- * recipient. `paths/path.ts` and `paths/detours.ts` send them.
+ * This file counts those two exceptions. The following traffic is not counted. A forged datagram can cause it, but only
+ * towards an address that the node knows, or has known, as that of a member:
  *
- * A connection needs no limit, because its handshake has shown that the peer really has its address.
+ * | the node may also send                                | at most                           | sent by                       |
+ * | ----------------------------------------------------- | --------------------------------- | ----------------------------- |
+ * | the updates and the probe that fill up an answer      | the free space of its datagram    | `outbox.ts`, `datagrams.ts`   |
+ * | a message that is no answer, such as an indirect ping | what its protocol allows          | the protocols                 |
+ * | the probes of a check                                 | one check at a time for each peer | `paths/path.ts`               |
+ * | an ack to the member that a probe claims to be from   | one for each such probe           | `paths/detours.ts`            |
+ * | a probe to the advertised address, during a detour    | one per minute and peer           | `datagrams.ts`                |
+ * | a probe while connections to a member fail            | one per second and member         | `paths/stalledConnections.ts` |
+ *
+ * A response, and an answer to a member over a connection, need no limit, because the source of a connection cannot be
+ * forged. But a one-way message to an unknown peer always needs credit, and only datagrams give credit.
  */
 import type { Address } from "../../../Address.ts"
 import { RateLimit } from "../../../internal/rateLimit.ts"

@@ -9,7 +9,7 @@
  * | ------------- | ---------------------------------------------------------- | ---------------------- |
  * | `Untried`     | The node knows nothing yet.                                | the advertised address |
  * | `Direct`      | The peer has answered.                                     | the advertised address |
- * | `OtherSource` | The address works, but the datagrams come from a source.   | the advertised address |
+ * | `OtherSource` | The address works, but the peer sends from another one.    | the advertised address |
  * | `Missing`     | The node has tried the address, and never got an answer.   | the advertised address |
  * | `Detour`      | The peer was missing, and has answered at a source.        | the source             |
  *
@@ -19,7 +19,7 @@
  * | -------------------------------------------- | ----------------------- | ------------------------- | ------------- |
  * | the peer answers                             | `Untried`, `Missing`    | the table has room        | `Direct`      |
  * | the peer answers                             | `Missing`               | the table is full         | `Untried`     |
- * | the ack of a check comes from another source | all but `Detour`        |                           | `OtherSource` |
+ * | the ack of a check comes from another source | all but `Detour`        | no live member is there   | `OtherSource` |
  * | the peer cannot be reached                   | `Untried`               |                           | `Missing`     |
  * | the peer cannot be reached                   | `OtherSource`, `Detour` | `hasAnswered` is false    | `Missing`     |
  * | a source says that it is the peer            | `Missing`               |                           | `Detour`      |
@@ -30,10 +30,13 @@
  * | the detour is no longer needed, or fails     | `Detour`                |                           | `Untried`     |
  * | 256 other peers have gone missing since      | `Missing`               |                           | `Untried`     |
  *
- * In the states with a source, an answer sets `hasAnswered`, and a possible move clears it.
+ * The peer "answers" with a message in a datagram, with the ack of a check, or with a frame or a response on a
+ * connection that this node has opened. It "may have moved" if a datagram in its name comes from an unknown source. In
+ * the states with a source, an answer sets `hasAnswered`, and a possible move clears it.
  *
- * A peer that has answered never goes missing. Otherwise anybody could claim the address of a peer during an outage,
- * and would get its traffic.
+ * A peer that has answered does not go missing, unless it may have moved since. Otherwise any source could claim the
+ * address of a peer during an outage, and would get its traffic. This does not stop an attacker who can also forge a
+ * datagram in the name of the peer. Only a cluster key does.
  */
 import type { Address } from "../../../../Address.ts"
 import { RecentMap } from "../../../../internal/recentMap.ts"
@@ -74,7 +77,7 @@ export class PeerAddresses {
   readonly #missing = new RecentMap<Address, Address>(maxMissing, (oldest) => this.#records.delete(oldest))
 
   // ---------------------------------------------------------------------------
-  // questions
+  // reading the records
   // ---------------------------------------------------------------------------
 
   recordOf(peer: Address): PeerRecord {
@@ -161,8 +164,8 @@ export class PeerAddresses {
 
   /**
    * A datagram in the name of the peer has come from an unknown source, so the peer may have moved behind NAT. The node
-   * forgets the peer's answers, so that the peer can go missing. This does not change where the node sends, so it is
-   * safe even if the datagram is forged.
+   * forgets the peer's answers, so that the peer can go missing. The datagram may be forged, so this alone does not
+   * change where the node sends.
    */
   onPossibleMove(peer: Address): void {
     const record = this.recordOf(peer)
