@@ -107,11 +107,13 @@ const network = Effect.fnUntraced(function*(application: Application) {
 
 /** The firewall of `c` denies outgoing UDP, first while `c` runs, and then from its start. */
 const firewall = Effect.fnUntraced(function*(application: Application) {
-  const { cluster, expect, machine, restart } = yield* threeMachines(application, 6)
+  const { assertLog, cluster, expect, machine, restart } = yield* threeMachines(application, 6)
   yield* machine.refuse("meta l4proto udp")
   yield* expect("a host that begins to refuse datagrams", "BlockedUdp", /UDP/)
   yield* restart()
   yield* expect("a host that refuses datagrams from the start", "BlockedUdp", /UDP/)
+  // The reports of `a` and `b` are enough for `doctor`, so check that `c` has noticed the fault too.
+  yield* assertLog(/no datagram gets to .* this node sends to it over connections/)
   yield* machine.unblock
   yield* cluster.expectRecovery("with a host that sends datagrams again")
 })
