@@ -1,0 +1,23 @@
+/** Members and their answers, for the tests of the first sync that need no simulator. */
+import type { Address } from "../../src/Address.ts"
+import type { Peer } from "../../src/node/Protocol.ts"
+import type { Report } from "../../src/replication/copies.ts"
+
+export const peer = (id: string): Peer => ({ id, address: `${id}:7946` as Address })
+
+export const states = {
+  Synced: { copy: "Synced", isLeaving: false },
+  Syncing: { copy: "Syncing", isLeaving: false, digest: Uint8Array.of(1) },
+  Absent: { copy: "Absent", isLeaving: false },
+  /** The member is leaving, or has closed the collection. */
+  Leaving: { copy: "Absent", isLeaving: true },
+  /** The member runs without `Gossip.provideNode`. */
+  Plain: { copy: "Absent", isLeaving: false, isPlain: true },
+  Silent: undefined
+} as const satisfies Record<string, Report["state"]>
+
+/** The answer of each member, by its name. */
+export type Answers = Record<string, keyof typeof states>
+
+export const reportsOf = (answers: Answers): Array<Report> =>
+  Object.entries(answers).map(([id, answer]) => ({ peer: peer(id), state: states[answer] }))
