@@ -1,0 +1,48 @@
+import { assert, describe, it } from "@effect/vitest"
+import type { Lifetime } from "../../../../src/replication/internal/collection/expiry.ts"
+import {
+  chooseRemains,
+  type Remains,
+  type Removal,
+  replacesPermanent
+} from "../../../../src/replication/internal/deletes/remains.ts"
+
+const permanent = undefined
+const expiring: Lifetime = { timeToLive: 1000, expiresAt: 1000 }
+const shadowing: Lifetime = { ...expiring, shadowsPermanent: true }
+
+const reported: Removal = { _tag: "Reported" }
+const noLongerRestorable: Removal = { _tag: "NoLongerRestorable" }
+const settled: Removal = { _tag: "Collected", isSettled: true }
+const unsettled: Removal = { _tag: "Collected", isSettled: false }
+const skipped: Removal = { _tag: "Skipped" }
+
+describe("a node that removes an entry", () => {
+  it.each<[string, Removal, Lifetime | undefined, Remains]>([
+    ["keeps a value that was reported as deleted, so that it can be restored", reported, permanent, "Entry"],
+    ["keeps a reported value with a time to live too", reported, expiring, "Entry"],
+    ["remembers the delete when a dropped entry goes", noLongerRestorable, permanent, "Version"],
+    ["remembers the delete when a dropped entry with a time to live goes", noLongerRestorable, expiring, "Version"],
+    ["remembers a settled delete, because it may never have had the deleted write", settled, permanent, "Version"],
+    ["remembers an unsettled delete", unsettled, permanent, "Version"],
+    ["remembers a delete that has arrived too late to be stored", skipped, permanent, "Version"],
+    ["remembers an expired write that has replaced something permanent", settled, shadowing, "Version"],
+    ["remembers an expired write that its version vector would not recognize", unsettled, expiring, "Version"],
+    ["forgets any other expired write, so that it does not push out real deletes", settled, expiring, "Nothing"],
+    ["forgets an expired write that has arrived too late to be stored", skipped, expiring, "Nothing"]
+  ])("%s", (_, removal, lifetime, expected) => {
+    assert.strictEqual(chooseRemains(removal, lifetime), expected)
+  })
+})
+
+describe("a write with a time to live", () => {
+  it.each<[string, { lifetime: Lifetime | undefined } | undefined, boolean, boolean]>([
+    ["is remembered if it replaces a delete or a value that does not expire", { lifetime: permanent }, false, true],
+    ["is remembered if it replaces a write that had to be remembered", { lifetime: shadowing }, false, true],
+    ["is remembered if it replaces a dropped entry", undefined, true, true],
+    ["may be forgotten if it replaces a write that expires too", { lifetime: expiring }, false, false],
+    ["may be forgotten if it replaces nothing", undefined, false, false]
+  ])("%s", (_, former, hasDroppedEntry, expected) => {
+    assert.strictEqual(replacesPermanent(former, hasDroppedEntry), expected)
+  })
+})
