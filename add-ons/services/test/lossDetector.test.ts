@@ -37,3 +37,12 @@ it("drops when a cut-off node meets only new senders", () =>
 
 it("drops when a sender returns after more than a day", () =>
   assert.deepStrictEqual(drops({ 0: unlist(), 90_000: list(0) }, 90_100), [5, 90_000]))
+
+it.each([
+  ["drops when the node of a lost sender restarts hours later", 20, [5, 20, 20 * 3600]],
+  ["forgets a lost sender after a day, so that a new process of its node causes no drop", 25, [5, 20]]
+])("%s", (_, hours, expected) => {
+  const restartAt = hours * 3600
+  const events = { 0: unlist(), 20: list(0, 1, "c"), [restartAt]: list(0, 2) }
+  assert.deepStrictEqual(drops(events, restartAt + 100), expected)
+})
