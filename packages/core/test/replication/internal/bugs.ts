@@ -2,10 +2,12 @@
 import { Session } from "../../../src/replication/internal/antiEntropy/session.ts"
 import { never } from "../../../src/replication/internal/clock/timestamp.ts"
 import { CollectionState } from "../../../src/replication/internal/collection/collectionState.ts"
+import { StoredEntry } from "../../../src/replication/internal/collection/entries.ts"
+import { RememberedDeletes } from "../../../src/replication/internal/deletes/rememberedDeletes.ts"
 import { TombstoneCollector } from "../../../src/replication/internal/deletes/tombstoneCollector.ts"
 import { AwaitedWrites } from "../../../src/replication/internal/stability/awaitedWrites.ts"
 import { ObservedWrites } from "../../../src/replication/internal/versions/observedWrites.ts"
-import { all, method, type Plant } from "../../planted/plant.ts"
+import { all, during, method, type Plant } from "../../planted/plant.ts"
 
 export interface Bug {
   readonly name: string
@@ -33,6 +35,23 @@ export const bugs: ReadonlyArray<Bug> = [
     name: "a node accepts an entry that it has deleted",
     plant: method(TombstoneCollector.prototype, "isDeleted", () => () => false),
     finds: returns
+  },
+  {
+    // This was a real bug: see "Evidence" in `docs/decisions/0002-tombstones-by-age.md`.
+    name: "a node forgets a settled delete, although it may never have received the deleted write",
+    plant: method(
+      TombstoneCollector.prototype,
+      "collect",
+      (collect) =>
+        function(this: TombstoneCollector, canGo, limit) {
+          const forgetSettled = method(RememberedDeletes.prototype, "add", (add) => (id, tombstone) => {
+            const isSettled = tombstone instanceof StoredEntry && this.isSettled(tombstone)
+            if (!isSettled) add.call(this.remembered, id, tombstone)
+          })
+          return during(forgetSettled, () => collect.call(this, canGo, limit))
+        }
+    ),
+    finds: /knew of a later delete/
   },
   {
     name: "a member without a report counts as if it had all writes",
