@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { scaled } from "../../../support/scale.ts"
 import { bytesOf, Cluster, type ClusterOptions, type Node, textOf } from "../cluster.ts"
+import { assertAfterMeeting, deploy, withWriteOutOfOrder } from "./unseenWrite.ts"
 
 /** Makes a cluster with a few keys, in which all other nodes see the last node as dead. */
 const withOneDead = (count: number, options: ClusterOptions = {}) => {
@@ -129,6 +130,12 @@ describe("tombstones", () => {
       assert.strictEqual(fresh.content, "260=v")
       assert.isEmpty(fresh.happened("Refused"))
     }
+  })
+
+  it("a tombstone stays if the deleted write has arrived out of order, so that the key stays deleted in a deploy", () => {
+    const cluster = withWriteOutOfOrder()
+    deploy(cluster)
+    assertAfterMeeting(cluster, "kept=1")
   })
 
   it("a deleted key does not return to a full map that has removed its tombstone before it was settled", () => {
