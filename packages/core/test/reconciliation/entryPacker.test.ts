@@ -4,7 +4,7 @@ import { maxEntries, packEntries } from "../../src/reconciliation/messages.ts"
 
 const maxBytes = 10_000
 
-/** Returns the results of adding entries of these sizes. An entry under 128 bytes takes one more byte for its length. */
+/** Returns the results of adding entries of these sizes. An entry under 128 bytes needs one byte for its length. */
 const add = (packer: EntryPacker, sizes: ReadonlyArray<number>) => sizes.map((size) => packer.add(new Uint8Array(size)))
 
 describe("a message with room for 100 bytes", () => {
