@@ -239,6 +239,6 @@ describe("for data that its seed may lack, a node asks", () => {
 })
 
 it("in its own zone, a node asks the newcomers last, and only two of them", () => {
-  const seconds = { a: 99, b: 100, old: 10, c: 101 }
+  const seconds = { a: 99, old: 10, b: 100, c: 101 }
   assert.deepStrictEqual(namesOf(nearSources(Object.keys(seconds).map(peer), startsOf(seconds))), ["old", "a", "b"])
 })

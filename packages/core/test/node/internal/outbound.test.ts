@@ -70,6 +70,8 @@ describe("Outbound", () => {
     readonly pathLimit?: number
     readonly isCut?: boolean
     readonly isEssential?: boolean
+    /** Whether the protocol gives no message a special treatment, like the protocol of a user. */
+    readonly listsNoTags?: boolean
   }
 
   /** Returns a function that sends a message, and returns a description of all that has happened to it. */
@@ -103,7 +105,7 @@ describe("Outbound", () => {
       },
       counters: { message: () => events.push("counted"), drop: (reason) => events.push(reason) }
     })
-    const tags = { alone: ["Verify"], challenges: ["Verify"], probes: ["Ping"] }
+    const tags = given.listsNoTags === true ? {} : { alone: ["Verify"], challenges: ["Verify"], probes: ["Ping"] }
     const protocol = { name: "test", ...tags, isEssential: given.isEssential } as unknown as Traffic
     const endpoint = { protocol, backlog: 0 }
     const takeEvents = () => events.splice(0).join(", ")
@@ -120,7 +122,7 @@ describe("Outbound", () => {
   }
 
   it.each<[string, Given, [tag: string, name?: string], string]>([
-    ["queues a normal message", {}, ["News"], "counted, 1 shared"],
+    ["queues a normal message", { listsNoTags: true }, ["News"], "counted, 1 shared"],
     ["watches for the answer to a ping", {}, ["Ping", "n1"], "counted, ping, 1 shared"],
     [
       "sends a message that travels alone at once",
