@@ -18,7 +18,7 @@ import type { DetectorListener } from "../detection/failureDetector.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../table/memberTable.ts"
 import type { LocalHealth } from "./localHealth.ts"
-import { sendPing } from "./probing.ts"
+import { sendPing } from "./pings.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /**
