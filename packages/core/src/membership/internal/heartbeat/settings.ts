@@ -1,4 +1,4 @@
-import { suspicionTimeout } from "../detection/suspicion.ts"
+import { suspicionTimeout } from "../detection/suspicionTimeout.ts"
 import type { Settings } from "../settings.ts"
 import { spreadTime } from "../spreading/updateGossip.ts"
 import { silenceAt } from "./arrivalWindow.ts"
