@@ -227,7 +227,7 @@ describe("a subscriber gets a gap", () => {
   })
 
   it.each([
-    ["the check for outages", () => defectAfter(Outages, "check", (isGapDue) => isGapDue === true)],
+    ["the check for outages", () => defectAfter(Outages, "check", (startedBy) => startedBy !== undefined)],
     ["the report of the gap", () => defectIn(Channels, "reportGap", (call) => call === 1)]
   ])("for a long split, although a defect interrupts %s", (_, makeDefect) => {
     const run = () =>
