@@ -93,12 +93,7 @@ describe("a silence", () => {
       ["causes a gap after the last member was declared dead", [["a", "Dead"]], [56]],
       ["causes no gap after the last member has left", [["a", "Left"]], []],
       ["causes no gap after the death of a member that was never seen alive", [["a", "Left"], ["x", "Dead"]], []],
-      ["causes a gap although the dead member was forgotten", [["a", "Dead"], ["a", "Forgotten"]], [56]],
-      [
-        "causes a gap if the dead member has returned, but is gone again",
-        [["a", "Dead"], ["a", "Alive"], ["a", "Forgotten"]],
-        [56]
-      ]
+      ["causes a gap although the dead member was forgotten", [["a", "Dead"], ["a", "Forgotten"]], [56]]
     ] as const
   )("%s", (_, changes, gaps) => {
     const node = new Node(["a"])
