@@ -19,6 +19,7 @@ type Event =
   | "report"
   | "process ended"
   | "message"
+  | "message of another peer"
   | "bytes"
   | "end of a pause of 1 s"
   | "two confirmations"
@@ -34,7 +35,7 @@ interface Case {
 }
 
 /** Runs a suspicion. Its planned check is due after 2 s, or after 1 s in a large cluster. */
-const run = ({ events, isUnconfirmed, observer: overrides }: Omit<Case, "expected">) => {
+const run = ({ events, isUnconfirmed, observer: overrides }: Omit<Case, "expected">, millis = 60_000) => {
   const start = 100_000
   const observer = { ...healthy, ...overrides, now: start }
   const actions: Array<string> = []
@@ -72,6 +73,9 @@ const run = ({ events, isUnconfirmed, observer: overrides }: Omit<Case, "expecte
     message: () => {
       messageAt = observer.now
     },
+    "message of another peer": () => {
+      observer.heardAt = observer.now
+    },
     bytes: () => {
       bytesAt = observer.now
     },
@@ -81,7 +85,7 @@ const run = ({ events, isUnconfirmed, observer: overrides }: Omit<Case, "expecte
 
   suspicion.start(0)
   if (isUnconfirmed !== true) handlers["two confirmations"]()
-  for (let elapsed = 0; elapsed <= 60_000; elapsed += 100) {
+  for (let elapsed = 0; elapsed <= millis; elapsed += 100) {
     observer.now = start + elapsed
     if (!isDead && timerAt <= observer.now) {
       timerAt = Infinity
@@ -164,6 +168,15 @@ describe("the timeout of a suspicion", () => {
       events: [[1, "no answer"], [3.5, "end of a pause of 1 s"]],
       expected: "dead 5"
     },
+    "causes no check at its old deadline after a pause": {
+      events: [[3.5, "end of a pause of 1 s"]],
+      expected: "check 2, check 5"
+    },
+    "is not postponed if a node with bad local health hears from a peer in time": {
+      observer: { localHealth: 7, heardAt: 0 },
+      events: [[0.5, "no answer"], [3, "message of another peer"]],
+      expected: "dead 4"
+    },
     "is long at a node that may be cut off": {
       observer: { localHealth: 1, heardAt: 0 },
       events: [[0.5, "no answer"]],
@@ -179,6 +192,17 @@ describe("the timeout of a suspicion", () => {
       true,
       false
     ])
+  })
+})
+
+describe("a suspect counts as unresponsive, so that gossip about its death is accepted", () => {
+  it.each<[title: string, Case["events"], boolean]>([
+    ["after a failed check", [[3, "no answer"]], true],
+    ["not before a check has failed", [], false],
+    ["not while its messages arrive", [[3, "no answer"], [3.5, "message"]], false]
+  ])("%s", (_, events, expected) => {
+    const { suspicion } = run({ events }, 3500)
+    assert.strictEqual(suspicion.isUnresponsive, expected)
   })
 })
 
