@@ -52,8 +52,8 @@ export interface Evidence {
 export type Action = "ReportAnswer" | "ReportNoAnswer" | "Suspect" | "WarnOfAddress" | "Repeat"
 
 export interface Ending {
-  /** The label under which the metric `gossip_probes` counts the probe, if it does. */
-  readonly result: "stream" | "failed" | undefined
+  /** The label under which the metric `gossip_probes` counts the probe. */
+  readonly result: "stream" | "failed"
   /** The change of the local health score, in which a higher score is worse. */
   readonly healthChange: number
   readonly actions: ReadonlyArray<Action>
@@ -66,7 +66,7 @@ export const endingOf = (evidence: Evidence): Ending => {
   const { answer, isGone, kind } = evidence
   const isPeriodic = kind === "Periodic"
   if (answer === "AckByStream") {
-    return { result: isPeriodic ? "stream" : undefined, healthChange: isPeriodic ? -1 : 0, actions: ["ReportAnswer"] }
+    return { result: "stream", healthChange: isPeriodic ? -1 : 0, actions: ["ReportAnswer"] }
   }
   // A member that is gone need not answer, so the failure says nothing about this node either.
   if (isGone) return { result: "failed", healthChange: 0, actions: [] }

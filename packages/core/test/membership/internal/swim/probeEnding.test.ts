@@ -82,7 +82,10 @@ describe("the local health", () => {
   })
 })
 
-it("the metric tells an ack over a stream from a failure", () => {
-  assert.strictEqual(endingOf({ ...failed, answer: "AckByStream" }).result, "stream")
-  assert.strictEqual(endingOf(failed).result, "failed")
-})
+it.each(["Periodic", "Check", "OnDemand"] as const)(
+  "the metric counts each result of a probe of the kind %s",
+  (kind) => {
+    assert.strictEqual(endingOf({ ...failed, kind, answer: "AckByStream" }).result, "stream")
+    assert.strictEqual(endingOf({ ...failed, kind }).result, "failed")
+  }
+)
