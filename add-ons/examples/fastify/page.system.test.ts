@@ -23,7 +23,11 @@ const startExample = Effect.gen(function*() {
   )
   yield* Effect.addFinalizer((exit) =>
     exit._tag === "Failure"
-      ? Effect.all([dev.interrupt, dev.ended, Effect.flatMap(dev.output, Console.log)])
+      ? Effect.gen(function*() {
+        yield* dev.interrupt
+        yield* dev.ended
+        yield* Effect.flatMap(dev.output, Console.log)
+      })
       : Effect.void
   )
   return dev

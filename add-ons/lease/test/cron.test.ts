@@ -93,7 +93,9 @@ describe("Lease.cron", () => {
     const runs = runsOf(function*(sim) {
       yield* sim.advance("22 seconds")
       for (const name of [...nodes, ...nodes]) {
-        yield* Effect.all([sim.stop(name), sim.start(name), sim.advance(21_000 / nodes.length)])
+        yield* sim.stop(name)
+        yield* sim.start(name)
+        yield* sim.advance(21_000 / nodes.length)
       }
     })
     assert.deepStrictEqual(runs, [20, 40, 60])

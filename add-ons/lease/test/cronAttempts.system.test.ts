@@ -64,7 +64,11 @@ const simulate = (
       harms = yield* Queue.unbounded<readonly [string, "blocks" | "computes" | "kills"]>()
       const harm = Effect.flatMap(Queue.take(harms), ([node, kind]) =>
         kind === "kills"
-          ? Effect.asVoid(Effect.all([sim.crash(node), Effect.sleep(500), sim.start(node)]))
+          ? Effect.gen(function*() {
+            yield* sim.crash(node)
+            yield* Effect.sleep(500)
+            yield* sim.start(node)
+          })
           : Effect.asVoid(sim.inject(Fault.pause(node, { for: kind === "blocks" ? 3500 : 20_000 }))))
       yield* Effect.forkScoped(Effect.forever(harm))
       yield* Effect.gen(() => program(sim, starts))
@@ -127,7 +131,8 @@ describe("Lease.cron on three nodes", () => {
         yield* sim.until(Effect.sync(() => starts.length === count), { atMost: "11 seconds", every: 100 })
         yield* sim.advance(4600)
         const { node } = starts.at(-1)!
-        yield* Effect.andThen(sim.stop(node), sim.start(node))
+        yield* sim.stop(node)
+        yield* sim.start(node)
       }
       yield* sim.advance("10 seconds")
     })
@@ -150,7 +155,8 @@ describe("Lease.cron on three nodes", () => {
     const isZone = kind === "time zone"
     const starts = simulate({ ...base, schedule }, function*(sim) {
       yield* until(sim, isZone ? 135 : 25)
-      yield* Effect.andThen(sim.perform(Operation.rollingDeploy({ version: 2 })), sim.advance("10 seconds"))
+      yield* sim.perform(Operation.rollingDeploy({ version: 2 }))
+      yield* sim.advance("10 seconds")
     })
     assert.deepStrictEqual(scheduled(starts), isZone ? [10, 70] : [10])
   })
@@ -160,18 +166,25 @@ describe("Lease.cron on three nodes", () => {
     const schedule: Scenario["schedule"] = ({ name }) => versions.get(name) === 2 ? "30 * * * * *" : "10 * * * * *"
     const starts = simulate({ ...base, schedule }, function*(sim, starts) {
       const restart = (node: string, version: number) =>
-        Effect.all([sim.stop(node), Effect.sync(() => versions.set(node, version)), sim.start(node)])
+        Effect.gen(function*() {
+          yield* sim.stop(node)
+          yield* Effect.sync(() => versions.set(node, version))
+          yield* sim.start(node)
+        })
       yield* until(sim, 12)
       const old = starts[0]!.node
       for (const node of sim.running().filter((node) => node !== old)) {
-        yield* Effect.andThen(restart(node, 2), sim.advance(6000))
+        yield* restart(node, 2)
+        yield* sim.advance(6000)
       }
       // the new version has waited since before its time
-      yield* Effect.andThen(until(sim, 35), restart(old, 1))
+      yield* until(sim, 35)
+      yield* restart(old, 1)
       yield* until(sim, 75)
       // a roll-back, after a time of the old schedule
       for (const node of sim.running().filter((node) => node !== old)) {
-        yield* Effect.andThen(restart(node, 1), sim.advance(6000))
+        yield* restart(node, 1)
+        yield* sim.advance(6000)
       }
       yield* until(sim, 135)
     })
@@ -271,7 +284,8 @@ describe("Lease.cron on two nodes", () => {
     const starts = simulate({ ...base, nodes: 1, attempt }, function*(sim) {
       yield* until(sim, 12)
       yield* sim.inject(Fault.clockJump("n0", "30 minutes"))
-      yield* Effect.andThen(until(sim, 14.5), sim.inject(Fault.clockJump("n0", "-30 minutes")))
+      yield* until(sim, 14.5)
+      yield* sim.inject(Fault.clockJump("n0", "-30 minutes"))
       yield* until(sim, 25)
     })
     assert.deepStrictEqual(scheduled(starts), [10, 10])

@@ -21,7 +21,8 @@ describe("a node with another lease store", () => {
             assert.deepStrictEqual(yield* diagnose(sim), [`WrongLeases ${broken}`])
           }
           isBroken = false
-          yield* Effect.andThen(sim.stop(broken), sim.start(broken))
+          yield* sim.stop(broken)
+          yield* sim.start(broken)
           yield* sim.advance("15 seconds")
           yield* recovers(sim)
         })

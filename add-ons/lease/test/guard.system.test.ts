@@ -96,7 +96,11 @@ it("finds a rival through a seed that has found it", () => {
     gossip: ({ name }) => ({ seeds: [green.indexOf(name) > 0 ? "first" : "n0"] }),
     layer: ({ name }) => Layer.provideMerge(Job, blue.includes(name) ? store() : other),
     invariants: [LeaseTest.oneHolder]
-  }, (sim) => Effect.all([sim.advance(2000), Effect.forEach(green, sim.join), sim.advance(4000)]))
+  }, (sim) => Effect.gen(function*() {
+    yield* sim.advance(2000)
+    yield* Effect.forEach(green, sim.join)
+    yield* sim.advance(4000)
+  }))
 })
 
 it("finds a rival behind a seed that uses no leases", () => {
@@ -106,7 +110,9 @@ it("finds a rival behind a seed that uses no leases", () => {
     layer: ({ name }) => name === "n0" ? Layer.empty : Layer.provide(Job, name === "n1" ? store() : otherStore())
   }, (sim) =>
     Effect.gen(function*() {
-      yield* Effect.all([sim.advance(2000), sim.join("n2"), sim.advance(4000)])
+      yield* sim.advance(2000)
+      yield* sim.join("n2")
+      yield* sim.advance(4000)
       const { events, notReady } = yield* sim.on("n2", Status.Status.use(({ get }) => get))
       assert.match(notReady[0]!.reason, /^n1 at .* uses the lease store/)
       assert.notInclude(events.map(({ kind }) => kind), "LeaseGranted")

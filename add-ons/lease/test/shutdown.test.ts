@@ -115,7 +115,14 @@ describe("a job at a node that keeps running", () => {
       const steps: Array<string> = []
       const job = ({ signal }: Lease.JobLease) => {
         const note = Effect.sync(() => steps.push(signal.aborted ? "aborted" : "not aborted"))
-        return Effect.ensuring(Effect.never, Effect.all([note, Effect.sleep("10 seconds"), note]))
+        return Effect.ensuring(
+          Effect.never,
+          Effect.gen(function*() {
+            yield* note
+            yield* Effect.sleep("10 seconds")
+            yield* note
+          })
+        )
       }
       const fiber = yield* sim.on("n0", Effect.forkScoped(Lease.withLease("job", job)))
       yield* sim.advance(500)

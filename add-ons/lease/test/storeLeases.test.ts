@@ -92,7 +92,10 @@ describe("leases in a store", () => {
       const job = yield* hold(sim, "n0")
       const outages = OutageMode.literals.map((mode) => Fault.storeOutage({ mode, for: 1500 }))
       for (const fault of [Fault.pause("n0", { for: 1500 }), ...outages]) {
-        for (const rest of [3100, 3300, 3500]) yield* Effect.andThen(sim.inject(fault), sim.advance(rest))
+        for (const rest of [3100, 3300, 3500]) {
+          yield* sim.inject(fault)
+          yield* sim.advance(rest)
+        }
       }
       assert.isUndefined(job.pollUnsafe())
     }))
@@ -138,7 +141,10 @@ describe("leases in a store", () => {
       checkEvery: "20 millis"
     }, (sim) =>
       Effect.gen(function*() {
-        for (const name of ["n0", "n1"]) yield* Effect.andThen(hold(sim, name), sim.advance(500 + offset))
+        for (const name of ["n0", "n1"]) {
+          yield* hold(sim, name)
+          yield* sim.advance(500 + offset)
+        }
         state = "LastAnswer"
         yield* sim.advance("6 seconds")
         assert.isTrue(yield* sim.peek("n1", Lease.Lease.useSync((lease) => lease.holds("job"))))
@@ -253,7 +259,10 @@ describe("leases in a store", () => {
   it("leaves nothing of crashed processes in the store", () =>
     simulate(function*(sim) {
       for (const name of ["m0", "m1", "m2", "m3", "m4"]) {
-        yield* Effect.all([sim.join(name), hold(sim, name), sim.advance(1000), sim.crash(name)])
+        yield* sim.join(name)
+        yield* hold(sim, name)
+        yield* sim.advance(1000)
+        yield* sim.crash(name)
       }
       yield* sim.advance(4000)
       const all = yield* sim.on("n0", records)

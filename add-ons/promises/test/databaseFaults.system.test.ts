@@ -69,7 +69,8 @@ describe.skipIf(Postgres.isSkipped)("PostgreSQL", () => {
         const relay = yield* Relay.start(discovery === "sql" ? port : closedPort)
         const node = yield* Effect.promise(() => startNode({ discovery, databaseUrl: urlOf(relay.port) }))
         yield* Effect.addFinalizer(() => Effect.promise(() => node.close()))
-        yield* Effect.andThen(relay.leadTo(closedPort), relay.reset)
+        yield* relay.leadTo(closedPort)
+        yield* relay.reset
 
         const impatient = node.lock("import", () => {}, { signal: AbortSignal.timeout(700) })
         const patient = node.lock("import", () => "granted")

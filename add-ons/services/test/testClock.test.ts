@@ -31,7 +31,10 @@ const work = Effect.gen(function*() {
     timeToLive: () => "1 hour"
   })
   assert.lengthOf(yield* cache.get(new Page()), size)
-  for (let i = 0; i < 300; i++) yield* Effect.andThen(Reactivity.invalidate([i]), Effect.yieldNow)
+  for (let i = 0; i < 300; i++) {
+    yield* Reactivity.invalidate([i])
+    yield* Effect.yieldNow
+  }
   yield* cache.invalidate(new Page())
   return yield* (yield* RateLimiter.RateLimiter).consume({ key: "x", limit: 10, window: "1 hour" })
 })

@@ -113,7 +113,14 @@ export const start = Effect.fnUntraced(function*(database: string) {
         while (running.length < 2) yield* launch
         let isCalling = true
         const call = (id: string) => Effect.repeat(addAtRandom(id), { while: () => isCalling })
-        const steps = Effect.andThen(Effect.all([settle, event, settle]), Effect.sync(() => void (isCalling = false)))
+        const steps = Effect.andThen(
+          Effect.gen(function*() {
+            yield* settle
+            yield* event
+            yield* settle
+          }),
+          Effect.sync(() => void (isCalling = false))
+        )
         // no call may fail
         yield* Effect.all([steps, ...ids.map(call)], together)
         yield* check

@@ -95,7 +95,9 @@ describe.skipIf(Postgres.isSkipped)("leases and discovery return after a failove
     "that leaves the pools full of silent connections",
     Effect.fnUntraced(function*({ fillPools, job, primary, relay, standby }) {
       yield* fillPools
-      yield* Effect.all([relay.silence, relay.leadTo(standby.port), primary.crash])
+      yield* relay.silence
+      yield* relay.leadTo(standby.port)
+      yield* primary.crash
       yield* until(Effect.sync(() => job.running === 0))
       yield* standby.promote
     })

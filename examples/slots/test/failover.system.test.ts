@@ -169,7 +169,11 @@ it.simulation("a primary answers with a vote only after it has stored it", clust
             )
         )
       )
-    const restart = Effect.all([sim.kill("b1"), sim.start("b1"), sim.advance("3 seconds")])
+    const restart = Effect.gen(function*() {
+      yield* sim.kill("b1")
+      yield* sim.start("b1")
+      yield* sim.advance("3 seconds")
+    })
 
     const disk = yield* sim.disk("b1")
     yield* disk.setFaults({ full: true })

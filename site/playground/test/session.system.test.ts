@@ -38,7 +38,10 @@ describe("a session", () => {
       const played = yield* Session.make({ settings, steps: [] })
       for (const [kind, node] of [["kill", 0], ["cut", 4], ["publish", 1], ["start", 0], ["heal", 0]] as const) {
         yield* played.act({ kind, node })
-        for (let tick = 0; tick < 33; tick++) yield* Effect.andThen(played.advance(1), played.overview)
+        for (let tick = 0; tick < 33; tick++) {
+          yield* played.advance(1)
+          yield* played.overview
+        }
       }
       const replay = Effect.fnUntraced(function*(seed: string) {
         const session = yield* Session.make({ settings: { ...settings, seed }, steps: played.frame().steps })

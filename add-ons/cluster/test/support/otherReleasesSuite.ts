@@ -90,7 +90,14 @@ export const suite = <E1, E2>(database: Effect.Effect<Layer.Layer<SqlClient, E1>
     test(
       "has the rows that this release writes, apart from new fields",
       Effect.gen(function*() {
-        yield* Effect.provide(Effect.all([call("a", "add", "gone"), call("a", "delete"), fill]), Boxes)
+        yield* Effect.provide(
+          Effect.gen(function*() {
+            yield* call("a", "add", "gone")
+            yield* call("a", "delete")
+            yield* fill
+          }),
+          Boxes
+        )
         for (const [table, rows] of Object.entries(written.rows)) {
           const [found] = yield* run(`SELECT * FROM ${table} WHERE key <> '' ORDER BY 1, 2`)
           expect(found!.map(normalize)).toMatchObject(rows.map(normalize))
@@ -204,7 +211,11 @@ export const suite = <E1, E2>(database: Effect.Effect<Layer.Layer<SqlClient, E1>
           Effect.scoped(
             Effect.tap(SqlStore.make(sql, cluster, { written, oldest: 1, newest }), (store) => store.collect(9))
           )
-        yield* Effect.all([start(1, 1), start(1, 2), start(1, 1), start(2, 2), start(1, 2)])
+        yield* start(1, 1)
+        yield* start(1, 2)
+        yield* start(1, 1)
+        yield* start(2, 2)
+        yield* start(1, 2)
         const { message } = yield* Effect.flip(start(1, 1))
         assert.include(message, "the table gossip_entities_shop has the format version 2")
         yield* start(1, 1, "other")

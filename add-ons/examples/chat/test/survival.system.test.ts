@@ -35,7 +35,8 @@ const makeCluster = Effect.fnUntraced(function*(env: Record<string, string>) {
   const end = Effect.fnUntraced(function*(name: string, signal: NodeJS.Signals) {
     const chat = running.get(name)!
     running.delete(name)
-    yield* Effect.andThen(chat.signal(signal), chat.ended)
+    yield* chat.signal(signal)
+    yield* chat.ended
     targets.delete(name)
   })
 

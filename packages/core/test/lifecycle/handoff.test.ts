@@ -44,7 +44,10 @@ describe("a leaving node", () => {
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(20, 50_000))
         yield* sim.advance("10 seconds")
-        for (const name of ["n0", "n1"]) yield* Effect.andThen(sim.stop(name), sim.start(name))
+        for (const name of ["n0", "n1"]) {
+          yield* sim.stop(name)
+          yield* sim.start(name)
+        }
         assert.strictEqual(yield* sim.on("n1", size), 20)
       })
     ))

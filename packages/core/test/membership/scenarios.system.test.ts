@@ -160,9 +160,12 @@ describe.each(Object.entries(protocols))("with %s", (_, parts) => {
         const wait = { atMost: "3 minutes", every: "1 second" } as const
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         yield* sim.advance("5 seconds")
-        yield* Effect.andThen(sim.crash("n4"), sim.until(allSee("n4", "Dead"), wait))
-        yield* Effect.andThen(sim.partition(["n3"]), sim.until(allSee("n3", "Dead"), wait))
-        yield* Effect.andThen(sim.heal, sim.until(allSee("n3", "Alive"), wait))
+        yield* sim.crash("n4")
+        yield* sim.until(allSee("n4", "Dead"), wait)
+        yield* sim.partition(["n3"])
+        yield* sim.until(allSee("n3", "Dead"), wait)
+        yield* sim.heal
+        yield* sim.until(allSee("n3", "Alive"), wait)
       })
   )
 })

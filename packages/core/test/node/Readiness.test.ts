@@ -32,7 +32,10 @@ describe("Readiness", () => {
         Effect.fnUntraced(function*(sim, lines) {
           yield* sim.advance("3 seconds")
           setup = next
-          for (const name of ["n1", "n2"]) yield* Effect.andThen(sim.stop(name), sim.start(name))
+          for (const name of ["n1", "n2"]) {
+            yield* sim.stop(name)
+            yield* sim.start(name)
+          }
           yield* sim.advance("15 seconds")
           for (const name of ["n1", "n2"]) {
             assert.deepStrictEqual(yield* sim.on(name, missing), ["joined", "synced test/Carts"])

@@ -70,7 +70,10 @@ describe("a group of a presence service", () => {
         users.set("ada", { room: "attic" }),
         users.delete("bob")
       ]
-      for (const write of writes) yield* Effect.andThen(write, settle)
+      for (const write of writes) {
+        yield* write
+        yield* settle
+      }
       assert.deepStrictEqual(changes, [
         "Joined n0/ada",
         "Joined n0/bob",
@@ -89,7 +92,8 @@ describe("a group of a presence service", () => {
       const writes = Effect.forEach(range(60), (n) => Effect.andThen(users.set(`${n}`, lobby), Effect.yieldNow))
       const writer = yield* Effect.forkChild(writes)
       const subscribers = yield* Effect.forEach(range(8), () => record(users.group("lobby").changes))
-      yield* Effect.andThen(Fiber.join(writer), settle)
+      yield* Fiber.join(writer)
+      yield* settle
       for (const seen of subscribers) assert.deepStrictEqual(keysOf(seen), range(60).map(String).sort())
     }))
 
@@ -98,7 +102,8 @@ describe("a group of a presence service", () => {
       const users = yield* start
       yield* users.setAll([["ada", lobby], ["bob", lobby]])
       const counts = yield* record(users.group("lobby").liveCount)
-      yield* Effect.andThen(users.set("ada", { room: "broken" }), settle)
+      yield* users.set("ada", { room: "broken" })
+      yield* settle
       assert.deepStrictEqual(counts, [2, 1])
     }))
 
@@ -110,8 +115,10 @@ describe("a group of a presence service", () => {
         concurrency: "unbounded"
       })
       const subscribers = yield* Effect.forkChild(follow)
-      yield* Effect.andThen(settle, Scope.close(scope, Exit.void))
-      yield* Effect.andThen(Fiber.join(subscribers), follow)
+      yield* settle
+      yield* Scope.close(scope, Exit.void)
+      yield* Fiber.join(subscribers)
+      yield* follow
     }))
 
   it("has the type of the group function's result as its name", () => {
@@ -130,7 +137,10 @@ describe("the cost of a group", () => {
       for (const n of range(50)) {
         const group = users.group(`room ${n}`)
         yield* users.set(`${n}`, { room: `room ${n}` })
-        yield* Effect.all([group.entries, group.count, record(group.changes), record(group.liveEntries)])
+        yield* group.entries
+        yield* group.count
+        yield* record(group.changes)
+        yield* record(group.liveEntries)
       }
       assert.strictEqual(calls - before, 50)
       assert.deepStrictEqual(lists, [[]])
@@ -156,7 +166,8 @@ describe("the cost of a group", () => {
           yield* Effect.forkScoped(follow, { startImmediately: true })
           yield* n % 100 === 0 ? TestClock.adjust("100 millis") : Effect.yieldNow
         }
-        yield* Effect.andThen(TestClock.adjust("1 second"), settle)
+        yield* TestClock.adjust("1 second")
+        yield* settle
         assert.deepStrictEqual(latest, range(size).map(() => size))
         assert.isBelow(updates, 20 * size)
         assert.isBelow(arrays.size, size / 5)
@@ -223,7 +234,11 @@ describe("a group in a cluster", () => {
 
   it("gets its keys back after a partition", () => {
     const { counts, lists } = after((sim) =>
-      Effect.all([faults["is cut off"]!(sim), sim.advance("30 seconds"), sim.heal])
+      Effect.gen(function*() {
+        yield* faults["is cut off"]!(sim)
+        yield* sim.advance("30 seconds")
+        yield* sim.heal
+      })
     )
     assert.deepStrictEqual(counts, [2, 1, 2])
     assert.deepStrictEqual(lists.at(-1), ["ada", "bob"])

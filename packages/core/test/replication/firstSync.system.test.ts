@@ -32,7 +32,10 @@ describe("many nodes that join at once", () => {
         { nodes: 1, layer, link, gossip: { seeds: ["n0"] } },
         Effect.fnUntraced(function*(sim) {
           yield* sim.on("n0", fill(20, 50_000))
-          for (const name of ["n1", "n2"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
+          for (const name of ["n1", "n2"]) {
+            yield* sim.advance("1 second")
+            yield* sim.join(name)
+          }
           yield* sim.advance("10 seconds")
           yield* sim.stop("n0")
           yield* sim.inject(Fault.clockJump("n0", jump))

@@ -282,7 +282,10 @@ for (const [name, parts] of Object.entries(protocols)) {
       { nodes: 1, layer, link, parts, gossip: { seeds: ["n0"] } },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(20, 50_000))
-        for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
+        for (const name of ["n1", "n2", "n3"]) {
+          yield* sim.advance("1 second")
+          yield* sim.join(name)
+        }
         yield* sim.advance("10 seconds")
         yield* sim.stop("n0")
         yield* sim.inject(Fault.clockJump("n0", "-20 seconds"))
@@ -299,7 +302,10 @@ for (const [name, parts] of Object.entries(protocols)) {
       { nodes: 1, layer, parts, gossip: { seeds: ["n0"] } },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(20))
-        for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
+        for (const name of ["n1", "n2", "n3"]) {
+          yield* sim.advance("1 second")
+          yield* sim.join(name)
+        }
         yield* sim.advance("5 seconds")
         yield* sim.stop("n0")
         yield* sim.inject(Fault.clockJump("n0", "-20 seconds"))

@@ -41,7 +41,8 @@ it("the cost of a join does not grow with the number of former processes", () =>
       const measure = Effect.gen(function*() {
         yield* sim.advance("2 minutes")
         const start = bytesSent(sim)
-        yield* Effect.andThen(deploy, sim.advance("5 seconds"))
+        yield* deploy
+        yield* sim.advance("5 seconds")
         return bytesSent(sim) - start
       })
       const before = yield* Effect.andThen(deploy, measure)

@@ -41,4 +41,8 @@ export const startBox = Effect.fnUntraced(function*<E>(
 export const settle = Effect.replicateEffect(Effect.yieldNow, 30, { discard: true })
 
 export const advance = (seconds: number) =>
-  Effect.all([settle, TestClock.adjust(seconds * 1000), settle], { discard: true })
+  Effect.gen(function*() {
+    yield* settle
+    yield* TestClock.adjust(seconds * 1000)
+    yield* settle
+  })

@@ -109,7 +109,10 @@ it.effect("claims and writes reach the store in the order of their keys", () =>
       claim: (rows, owner) => (note(rows), Effect.delay(claim(rows, owner), 100)),
       write: (rows) => (note(rows), Effect.delay(write(rows), 500))
     }))
-    for (const id of ["d", "c", "a", "b"]) yield* Effect.andThen(fork(add(id)), settle)
+    for (const id of ["d", "c", "a", "b"]) {
+      yield* fork(add(id))
+      yield* settle
+    }
     yield* Effect.replicateEffect(advance(0.1), 12)
     assert.deepStrictEqual(batches, ["Box/d", "Box/d", "Box/a,Box/b,Box/c", "Box/a,Box/b,Box/c"])
   }))
@@ -154,7 +157,8 @@ describe("calls with keys", () => {
     Effect.gen(function*() {
       const add = yield* startWith(() => ({}))
       const addWithKey = (id: string) => DurableEntity.withKey("key")(add(id, "x"))
-      yield* Effect.all([addWithKey("a"), add("b")])
+      yield* addWithKey("a")
+      yield* add("b")
       assert.deepStrictEqual(yield* Effect.forEach(["a", "b"], addWithKey, { concurrency: 2 }), ["x", "b,x"])
     }))
 })
@@ -178,7 +182,9 @@ describe("a history", () => {
   it.effect("loses the events before a deletion when the entity is used again", () =>
     Effect.gen(function*() {
       const { run, store } = yield* startBox(boxes())
-      yield* Effect.all([run("add", "old"), run("delete"), run("add", "new")])
+      yield* run("add", "old")
+      yield* run("delete")
+      yield* run("add", "new")
       const events = yield* store.memory.events({ key: "Box/a", after: 0, limit: 10 })
       assert.deepStrictEqual(events.map(({ position }) => position), [3])
     }))

@@ -101,7 +101,14 @@ test(
 test(
   "a write of a former owner counts as refused, and spans show each step",
   Effect.fnUntraced(function*(sim, spans) {
-    yield* sim.on("n0", Effect.all([say, claim, plan("secret-quick")]))
+    yield* sim.on(
+      "n0",
+      Effect.gen(function*() {
+        yield* say
+        yield* claim
+        yield* plan("secret-quick")
+      })
+    )
     yield* sim.advance("1 second")
     assert.strictEqual((yield* statusOf(sim)).refusedWrites, 1)
     const values = (name: string, attribute: string) =>

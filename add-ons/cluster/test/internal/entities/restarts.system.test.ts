@@ -130,7 +130,9 @@ it.simulation(
   Effect.fnUntraced(function*(sim) {
     yield* start(sim, "n0")
     const calls = yield* Effect.forkChild(sim.on("n0", Effect.forEach(ids, (id) => run(id), { concurrency: 4 })))
-    yield* Effect.all([sim.join("n1"), sim.advance("1500 millis"), sim.stop("n1")])
+    yield* sim.join("n1")
+    yield* sim.advance("1500 millis")
+    yield* sim.stop("n1")
     assert.deepStrictEqual(yield* Effect.timeout(Fiber.join(calls), "8 seconds"), ["n0", "n0", "n0", "n0"])
   })
 )

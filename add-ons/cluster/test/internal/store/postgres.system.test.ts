@@ -224,12 +224,15 @@ describe.skipIf(Postgres.isSkipped)("a synchronous standby", { timeout: 120_000 
 
       // an administrator cancels the wait, so PostgreSQL shows the commit and reports success
       const first = yield* Effect.forkChild(store.write([write]))
-      yield* Effect.andThen(count(1), Effect.sleep(100))
+      yield* count(1)
+      yield* Effect.sleep(100)
       yield* sql`SELECT pg_cancel_backend(pid) ${waiting}`
       yield* soon(until(Effect.map(store.inspect("A/1"), (row) => row?.version === 1)))
-      yield* Effect.andThen(Effect.sleep(100), count(1))
+      yield* Effect.sleep(100)
+      yield* count(1)
       assert.isUndefined(first.pollUnsafe())
-      yield* Effect.andThen(Fiber.interrupt(first), count(0))
+      yield* Fiber.interrupt(first)
+      yield* count(0)
 
       const operations: ReadonlyArray<Effect.Effect<unknown, Error>> = [
         store.write([write]),

@@ -64,7 +64,10 @@ describe.each(Object.entries(protocols))("the problem NameConflict with %s", (_,
       { nodes: 4, start: false, parts, gossip: ({ name }) => ({ seeds: [name === "n3" ? "n2" : "n0"] }) },
       Effect.fnUntraced(function*(sim: Simulation.Simulation) {
         yield* sim.start("n0")
-        for (const name of ["n1", "n2"]) yield* Effect.andThen(sim.start(name, { id: "worker" }), sim.advance(5000))
+        for (const name of ["n1", "n2"]) {
+          yield* sim.start(name, { id: "worker" })
+          yield* sim.advance(5000)
+        }
         yield* sim.start("n3")
         yield* sim.advance("1 minute")
         assert.includeMembers(yield* reporters(sim), ["n0", "n3"])

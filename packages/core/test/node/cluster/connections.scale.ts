@@ -23,7 +23,11 @@ it("a join among 64 nodes with presence needs at most 15 connections at any node
 
 it("a deploy of 64 nodes with presence opens at most 20 connections per node", () => {
   const { total } = Simulation.runUnsafe({ ...withPresence, gossip: { seeds: ["n0", "n1"] } }, (sim) => {
-    const replace = (name: string) => Effect.all([sim.stop(name), sim.start(name), sim.advance("1 second")])
+    const replace = (name: string) => Effect.gen(function*() {
+      yield* sim.stop(name)
+      yield* sim.start(name)
+      yield* sim.advance("1 second")
+    })
     return countConnections(sim, Effect.forEach(sim.nodes, ({ name }) => replace(name)))
   })
   assert.isAtMost(total / 64, 20)

@@ -12,7 +12,8 @@ it("few members connect to a new node that has a short list", () => {
 it("all members get a new list that exceeds a datagram", () =>
   Simulation.runUnsafe({ nodes: 9, layer: Users.layer }, (sim) =>
     Effect.gen(function*() {
-      yield* Effect.all([sim.advance("3 seconds"), sim.join("new")])
+      yield* sim.advance("3 seconds")
+      yield* sim.join("new")
       yield* sim.on("new", Users.use((users) => users.setAll([["a", "x".repeat(900)], ["b", "x".repeat(900)]])))
       yield* sim.advance("2 seconds")
       for (const name of sim.running()) assert.lengthOf(yield* sim.on(name, Users.use((users) => users.entries)), 2)

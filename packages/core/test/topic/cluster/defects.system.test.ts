@@ -76,7 +76,9 @@ const run = () =>
       let accepted = 0
       const publish = Feed.use((feed) => Effect.map(feed.publish({ sentAt: 0, padding: "" }), () => accepted++))
       yield* sim.on("n0", Effect.forkScoped(Effect.ignore(Effect.replicateEffect(publish, 5))))
-      yield* Effect.all([sim.advance("3 seconds"), sim.stop("n0"), sim.advance("10 seconds")])
+      yield* sim.advance("3 seconds")
+      yield* sim.stop("n0")
+      yield* sim.advance("10 seconds")
       return { accepted, subscribers }
     }))
 
@@ -108,7 +110,8 @@ it("`publish` does not succeed while a lasting defect keeps a batch open, nor af
         })
         const first = yield* sim.on("n0", publish)
         const duringDefect = yield* Effect.forkScoped(publish)
-        yield* Effect.all([sim.advance("2 seconds"), sim.stop("n0")])
+        yield* sim.advance("2 seconds")
+        yield* sim.stop("n0")
         return [first, yield* Fiber.join(duringDefect), yield* publish]
       }))
   assert.deepStrictEqual(Plant.during(defectIn(Logs, "append", () => true), run), ["Broken", "Broken", "Stopped"])
@@ -237,7 +240,8 @@ describe("a subscriber gets a gap", () => {
           Effect.gen(function*() {
             yield* agree(sim)
             const subscribers = yield* Effect.forEach(sim.nodes, ({ name }) => listen(sim, name))
-            yield* Effect.andThen(sim.partition(["n0", "n1"]), sim.advance("30 seconds"))
+            yield* sim.partition(["n0", "n1"])
+            yield* sim.advance("30 seconds")
             return subscribers.map(({ gaps }) => gaps)
           })
       )
@@ -258,7 +262,10 @@ describe("a member that is cut off while the publisher ends", () => {
           if (yield* Effect.isSuccess(publish(sim, "n0"))) accepted++
           yield* sim.advance("1 second")
         }
-        yield* Effect.all([sim[end]("n0"), sim.advance("15 seconds"), sim.heal, sim.advance("90 seconds")])
+        yield* sim[end]("n0")
+        yield* sim.advance("15 seconds")
+        yield* sim.heal
+        yield* sim.advance("90 seconds")
         return { accepted, heard }
       }))
 
@@ -322,9 +329,16 @@ it("a node that stops passes on the messages of a killed publisher, although a d
         Effect.gen(function*() {
           yield* agree(sim)
           const heard = yield* listen(sim, "n2")
-          yield* Effect.all([sim.partition(["n2"]), publish(sim, "n0"), sim.advance("3 seconds")])
-          yield* Effect.all([sim.kill("n0"), sim.advance("12 seconds"), sim.join("new"), sim.advance("2 seconds")])
-          yield* Effect.all([sim.stop("n1"), sim.heal, sim.advance("30 seconds")])
+          yield* sim.partition(["n2"])
+          yield* publish(sim, "n0")
+          yield* sim.advance("3 seconds")
+          yield* sim.kill("n0")
+          yield* sim.advance("12 seconds")
+          yield* sim.join("new")
+          yield* sim.advance("2 seconds")
+          yield* sim.stop("n1")
+          yield* sim.heal
+          yield* sim.advance("30 seconds")
           return heard
         })
     )

@@ -44,7 +44,10 @@ for (const [strategy, parts, mode] of setups) {
           const logs = yield* Effect.forEach(sim.running(), (name) => follow(sim, name))
           yield* sim.inject(Fault.link(sim.running(), { loss: 0.2, duplication: 0.2, latency: Latency.uniform(1, 50) }))
           const numbers = Array.range(1, 30)
-          for (const number of numbers) yield* Effect.andThen(publish(sim, number), sim.advance(10))
+          for (const number of numbers) {
+            yield* publish(sim, number)
+            yield* sim.advance(10)
+          }
           yield* sim.advance("30 seconds")
           for (const log of logs) assert.deepStrictEqual(log, numbers)
         })
@@ -57,10 +60,12 @@ for (const [strategy, parts, mode] of setups) {
         Effect.gen(function*() {
           yield* start(sim)
           const [near, cutOff] = [yield* follow(sim, "n1"), yield* follow(sim, "n2")]
-          yield* Effect.all([sim.advance(100), sim.inject(Fault.partition(["n2"], { for: "40 seconds" }))])
+          yield* sim.advance(100)
+          yield* sim.inject(Fault.partition(["n2"], { for: "40 seconds" }))
           yield* publish(sim, 1)
           yield* sim.until(Effect.sync(() => near.length > 0), { atMost: "20 seconds" })
-          yield* Effect.andThen(sim.crash("n0"), sim.advance("1 minute"))
+          yield* sim.crash("n0")
+          yield* sim.advance("1 minute")
           assert.deepStrictEqual(cutOff, [1])
         })
     )
@@ -80,9 +85,12 @@ it.simulation(
     Effect.gen(function*() {
       yield* start(sim)
       const logs = yield* Effect.forEach(["n1", "n2", "n3", "n4"], (name) => follow(sim, name))
-      yield* Effect.all([sim.advance(100), publish(sim, 1), sim.advance("1 second")])
+      yield* sim.advance(100)
+      yield* publish(sim, 1)
+      yield* sim.advance("1 second")
       assert.isEmpty(logs.flat())
-      yield* Effect.andThen(sim.stop("n0"), sim.advance(100))
+      yield* sim.stop("n0")
+      yield* sim.advance(100)
       assert.deepStrictEqual(logs, [[1], [1], [1], [1]])
     })
 )

@@ -20,10 +20,13 @@ const runJob = Effect.fnUntraced(function*(sim: Simulation.Simulation<News>, pay
   const messages = yield* sim.on("n2", News.use((news) => news.subscribe({ onGap: Effect.fail })))
   const received: Array<string> = []
   yield* Effect.forkScoped(Stream.runForEach(messages, ({ payload }) => Effect.sync(() => received.push(payload))))
-  yield* Effect.andThen(sim.advance(100), sim.join("job"))
+  yield* sim.advance(100)
+  yield* sim.join("job")
   yield* sim.on("job", News.use((news) => Effect.forEach(payloads, news.publish)))
   assert.lengthOf(yield* sim.members("job"), 1)
-  yield* Effect.all([sim.advance(500), sim.kill("job"), sim.advance("5 seconds")])
+  yield* sim.advance(500)
+  yield* sim.kill("job")
+  yield* sim.advance("5 seconds")
   assert.deepStrictEqual(received, payloads)
 })
 
@@ -52,9 +55,13 @@ describe("messages from before the join", () => {
     const onMessage = ({ payload }: Topic.Message<string>) => Effect.sync(() => log.push(payload.trim()))
     const onGap = () => Effect.sync(() => log.push("gap"))
     yield* sim.on("n2", News.use((news) => news.listen({ onMessage, onGap })))
-    yield* Effect.all([sim.advance("1 second"), sim.join("job"), sim.partition(["job"])])
+    yield* sim.advance("1 second")
+    yield* sim.join("job")
+    yield* sim.partition(["job"])
     for (const text of "12345") yield* sim.on("job", News.use((news) => news.publish(text.padEnd(1000))))
-    yield* Effect.all([sim.advance(delay), sim.heal, sim.advance("30 seconds")])
+    yield* sim.advance(delay)
+    yield* sim.heal
+    yield* sim.advance("30 seconds")
     return log
   })
 

@@ -27,7 +27,9 @@ const publish = (sim: Sim, number: number) => sim.on("n0", News.use((news) => ne
 /** Lets n0 publish a message while it cannot reach some nodes. */
 const publishWithout = Effect.fnUntraced(function*(sim: Sim, number: number, nodes: ReadonlyArray<string>) {
   const cut = yield* sim.partition(["n0"], nodes)
-  yield* Effect.all([publish(sim, number), sim.advance(10), cut.heal])
+  yield* publish(sim, number)
+  yield* sim.advance(10)
+  yield* cut.heal
 })
 
 describe("a subscriber gets a gap", () => {
@@ -38,10 +40,15 @@ describe("a subscriber gets a gap", () => {
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const log = yield* follow(sim)
-        yield* Effect.all([sim.advance(100), publish(sim, 1), sim.advance("10 seconds")])
+        yield* sim.advance(100)
+        yield* publish(sim, 1)
+        yield* sim.advance("10 seconds")
         // n1 stays in contact with n2, so only the number of the publisher can reveal the loss
-        yield* Effect.all([sim.partition(["n0"]), publish(sim, 2), sim.advance("40 seconds")])
-        yield* Effect.andThen(sim.heal, sim.advance("40 seconds"))
+        yield* sim.partition(["n0"])
+        yield* publish(sim, 2)
+        yield* sim.advance("40 seconds")
+        yield* sim.heal
+        yield* sim.advance("40 seconds")
         assert.deepStrictEqual(log, [1, "Lost"])
       })
   )
@@ -53,11 +60,17 @@ describe("a subscriber gets a gap", () => {
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const [fast, slow] = [yield* follow(sim), yield* follow(sim, 40_000)]
-        yield* Effect.all([sim.advance(100), sim.partition(["n1"], ["n2"])])
-        yield* Effect.all([publishWithout(sim, 1, ["n1"]), publishWithout(sim, 2, ["n1", "n2"]), publish(sim, 3)])
-        yield* Effect.all([sim.advance(5), sim.crash("n0"), sim.advance("6 seconds")])
+        yield* sim.advance(100)
+        yield* sim.partition(["n1"], ["n2"])
+        yield* publishWithout(sim, 1, ["n1"])
+        yield* publishWithout(sim, 2, ["n1", "n2"])
+        yield* publish(sim, 3)
+        yield* sim.advance(5)
+        yield* sim.crash("n0")
+        yield* sim.advance("6 seconds")
         assert.deepStrictEqual(fast, ["Lost"])
-        yield* Effect.andThen(sim.heal, sim.advance("40 seconds"))
+        yield* sim.heal
+        yield* sim.advance("40 seconds")
         assert.deepStrictEqual(fast, ["Lost", 1, "Lost", 3])
         assert.deepStrictEqual(slow, fast)
       })

@@ -78,7 +78,8 @@ describe("a slow member", () => {
     run({ nodes, gossip }, (sim) =>
       Effect.gen(function*() {
         const heard = yield* listen(sim, slow, Alarm)
-        yield* Effect.all([slowDown(sim, slow), flood(sim, 20_000)])
+        yield* slowDown(sim, slow)
+        yield* flood(sim, 20_000)
         for (let count = 0; count < 5; count++) {
           yield* sim.advance("2 seconds")
           const start = sim.now()
@@ -106,7 +107,9 @@ describe("a slow member", () => {
   it("is a problem also without a subscriber", () => {
     run({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* Effect.all([slowDown(sim, "n2"), flood(sim, 20_000), sim.advance("10 seconds")])
+        yield* slowDown(sim, "n2")
+        yield* flood(sim, 20_000)
+        yield* sim.advance("10 seconds")
         assert.deepStrictEqual(yield* problems(sim), ["MemberLags n2"])
       }))
   })
@@ -206,11 +209,18 @@ it("a new process fetches no batches from before its subscription for a hole", (
     (sim) =>
       Effect.gen(function*() {
         const publish = sim.on("n0", Bulk.use((bulk) => bulk.publish(new Uint8Array(1000))))
-        yield* Effect.all([sim.stop("n1"), Effect.replicateEffect(publish, 100), sim.advance("5 seconds")])
-        yield* Effect.all([sim.start("n1"), sim.until(sim.isAgreed, { atMost: "10 seconds" })])
+        yield* sim.stop("n1")
+        yield* Effect.replicateEffect(publish, 100)
+        yield* sim.advance("5 seconds")
+        yield* sim.start("n1")
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         const heard = yield* listen(sim, "n1")
         const before = sim.network.totals().datagramBytesSent
-        yield* Effect.all([sim.partition(["n0"]), publish, sim.advance("500 millis"), sim.heal, publish])
+        yield* sim.partition(["n0"])
+        yield* publish
+        yield* sim.advance("500 millis")
+        yield* sim.heal
+        yield* publish
         yield* sim.advance("2 seconds")
         assert.deepStrictEqual(heard, { messages: 2, gaps: 0 })
         assert.isBelow(sim.network.totals().datagramBytesSent - before, 10_000)

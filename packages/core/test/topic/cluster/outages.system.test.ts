@@ -16,19 +16,29 @@ const withSeeds = { ...options, gossip: { seeds: ["n3", "n0", "n1"] } }
 const publishDuring = Effect.fnUntraced(function*(sim: Sim, fault: Fault.Fault) {
   yield* agree(sim)
   const heard = yield* listen(sim, "n3")
-  yield* Effect.all([sim.advance("2 seconds"), sim.inject(fault), sim.advance(100), publish(sim, "n0")])
+  yield* sim.advance("2 seconds")
+  yield* sim.inject(fault)
+  yield* sim.advance(100)
+  yield* publish(sim, "n0")
   return heard
 })
 
 /** Replaces a node with one that has a new name, as a rolling deploy does. */
 const replace = (sim: Sim, name: string, end = sim.stop) =>
-  Effect.all([sim.join(`${name}-new`), sim.advance("3 seconds"), end(name), sim.advance("3 seconds")])
+  Effect.gen(function*() {
+    yield* sim.join(`${name}-new`)
+    yield* sim.advance("3 seconds")
+    yield* end(name)
+    yield* sim.advance("3 seconds")
+  })
 
 describe("after an outage that is longer than the retention, a subscriber gets a gap", () => {
   /** Ends all faults, and checks that a gap follows. An earlier gap would let the subscriber read a stale state. */
   const healAndExpectGap = Effect.fnUntraced(function*(sim: Sim, heard: { gaps: number }, next: Step = Effect.void) {
     const before = heard.gaps
-    yield* Effect.all([sim.heal, next, sim.advance("1 minute")])
+    yield* sim.heal
+    yield* next
+    yield* sim.advance("1 minute")
     assert.isAbove(heard.gaps, before)
   })
 
@@ -40,7 +50,9 @@ describe("after an outage that is longer than the retention, a subscriber gets a
         (sim) =>
           Effect.gen(function*() {
             const heard = yield* publishDuring(sim, Fault.partition(cutOff))
-            yield* Effect.all([sim.advance("30 seconds"), sim.stop("n0"), sim.advance("32 seconds")])
+            yield* sim.advance("30 seconds")
+            yield* sim.stop("n0")
+            yield* sim.advance("32 seconds")
             yield* healAndExpectGap(sim, heard)
           })
       )
@@ -78,7 +90,10 @@ describe("after an outage that is longer than the retention, a subscriber gets a
     (sim) =>
       Effect.gen(function*() {
         const heard = yield* publishDuring(sim, Fault.partition(["n0", "n1"]))
-        yield* Effect.all([sim.advance("20 seconds"), sim.join("new"), sim.stop("n0"), sim.advance("70 seconds")])
+        yield* sim.advance("20 seconds")
+        yield* sim.join("new")
+        yield* sim.stop("n0")
+        yield* sim.advance("70 seconds")
         assert.include((yield* sim.members("n3")).map(({ id }) => id), "new")
         yield* healAndExpectGap(sim, heard)
       })
@@ -92,9 +107,13 @@ describe("after an outage that is longer than the retention, a subscriber gets a
         yield* agree(sim)
         const others = sim.running().filter((name) => !["n2", "n4", "n6"].includes(name))
         const heard = yield* Effect.forEach(others, (name) => listen(sim, name))
-        yield* Effect.all([sim.advance("10 seconds"), sim.crash("n2"), sim.advance("5 seconds")])
+        yield* sim.advance("10 seconds")
+        yield* sim.crash("n2")
+        yield* sim.advance("5 seconds")
         yield* sim.partition(["n4", "n6"])
-        yield* Effect.all([sim.advance("20 seconds"), sim.start("n2"), sim.advance("45 seconds")])
+        yield* sim.advance("20 seconds")
+        yield* sim.start("n2")
+        yield* sim.advance("45 seconds")
         for (const { gaps } of heard) assert.isAbove(gaps, 0)
       })
   )
@@ -117,8 +136,11 @@ describe("after an outage that is longer than the retention, a subscriber gets a
       (sim) =>
         Effect.gen(function*() {
           const heard = yield* publishDuring(sim, Fault.partition(["n0"], ["n3"]))
-          yield* Effect.all([sim.advance("40 seconds"), sim.partition(["n0", "n1"]), publish(sim, "n0")])
-          yield* Effect.all([sim.stop("n0"), sim.advance("70 seconds")])
+          yield* sim.advance("40 seconds")
+          yield* sim.partition(["n0", "n1"])
+          yield* publish(sim, "n0")
+          yield* sim.stop("n0")
+          yield* sim.advance("70 seconds")
           yield* healAndExpectGap(sim, heard)
         })
     )
@@ -127,21 +149,28 @@ describe("after an outage that is longer than the retention, a subscriber gets a
   it.simulation("if a split begins while its process is paused", options, (sim) =>
     Effect.gen(function*() {
       const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "40 seconds" }))
-      yield* Effect.all([sim.advance("3 seconds"), sim.partition(["n2", "n3"]), sim.advance("62 seconds")])
+      yield* sim.advance("3 seconds")
+      yield* sim.partition(["n2", "n3"])
+      yield* sim.advance("62 seconds")
       assert.strictEqual(heard.gaps, 1)
     }))
 
   it.simulation("if its process was paused right after its join", options, (sim) =>
     Effect.gen(function*() {
       const heard = yield* listen(sim, "n3")
-      yield* Effect.all([sim.advance(500), sim.inject(Fault.pause("n3", { for: "70 seconds" })), sim.advance(75_000)])
+      yield* sim.advance(500)
+      yield* sim.inject(Fault.pause("n3", { for: "70 seconds" }))
+      yield* sim.advance(75_000)
       assert.isAbove(heard.gaps, 0)
     }))
 
   it.simulation("if its process was paused", options, (sim) =>
     Effect.gen(function*() {
       const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "100 seconds" }))
-      yield* Effect.all([sim.advance("20 seconds"), publish(sim, "n1"), sim.stop("n1"), sim.advance("2 minutes")])
+      yield* sim.advance("20 seconds")
+      yield* publish(sim, "n1")
+      yield* sim.stop("n1")
+      yield* sim.advance("2 minutes")
       assert.isAbove(heard.gaps, 0)
     }))
 
@@ -176,7 +205,8 @@ it.simulation(
   (sim) =>
     Effect.gen(function*() {
       const heard = yield* publishDuring(sim, Fault.partition(["n0"], { for: "17 seconds" }))
-      yield* Effect.all([sim.stop("n0"), sim.advance("10 seconds")])
+      yield* sim.stop("n0")
+      yield* sim.advance("10 seconds")
       assert.deepInclude(heard, { messages: 1, gaps: 0 })
     })
 )
@@ -188,8 +218,11 @@ describe("a subscriber gets no gap", () => {
         yield* agree(sim)
         const heard = yield* listen(sim, "n0")
         yield* Effect.forEach(sim.running(), (name) => publish(sim, name))
-        yield* Effect.all([sim.advance("1 second"), scenario(sim), sim.advance("90 seconds")])
-        yield* Effect.andThen(sim.join("later"), sim.advance("10 seconds"))
+        yield* sim.advance("1 second")
+        yield* scenario(sim)
+        yield* sim.advance("90 seconds")
+        yield* sim.join("later")
+        yield* sim.advance("10 seconds")
         assert.deepInclude(heard, { messages: nodes, gaps: 0 })
       }))
 
@@ -203,12 +236,20 @@ describe("a subscriber gets no gap", () => {
   expectNoGap(
     "if a crashed node returns after minutes",
     3,
-    (sim) => Effect.all([sim.crash("n1"), sim.advance("2 minutes"), sim.start("n1")])
+    (sim) => Effect.gen(function*() {
+      yield* sim.crash("n1")
+      yield* sim.advance("2 minutes")
+      yield* sim.start("n1")
+    })
   )
   expectNoGap(
     "if two nodes crash at different times",
     4,
-    (sim) => Effect.all([sim.crash("n1"), sim.advance("30 seconds"), sim.crash("n2")])
+    (sim) => Effect.gen(function*() {
+      yield* sim.crash("n1")
+      yield* sim.advance("30 seconds")
+      yield* sim.crash("n2")
+    })
   )
   expectNoGap("after a partition of 30 s", 4, (sim) => sim.inject(Fault.partition(["n0"], { for: "30 seconds" })))
   expectNoGap("after a pause of 50 s", 4, (sim) => sim.inject(Fault.pause("n0", { for: "50 seconds" })))

@@ -157,14 +157,17 @@ describe("a busy topic", () => {
         yield* publish(sim, "n0", { count: 100 })
         yield* sim.inject(fault)
         const ordinaryTraffic = Effect.andThen(publish(sim, "n0", { count: 5 }), sim.advance(100))
-        yield* Effect.andThen(Effect.replicateEffect(ordinaryTraffic, 50), sim.advance("3 seconds"))
+        yield* Effect.replicateEffect(ordinaryTraffic, 50)
+        yield* sim.advance("3 seconds")
         assert.deepStrictEqual(outcome(heard), { messages: 350, gaps: 0 })
 
         // The publisher gets no acks from this member, so it cannot slow down for it.
-        yield* Effect.andThen(publish(sim, "n0"), sim.advance("70 seconds"))
+        yield* publish(sim, "n0")
+        yield* sim.advance("70 seconds")
         const { gaps, messages } = outcome(heard)
         assert.isTrue(messages === 950 || gaps > 0)
-        yield* Effect.andThen(ordinaryTraffic, sim.advance("3 seconds"))
+        yield* ordinaryTraffic
+        yield* sim.advance("3 seconds")
         assert.deepStrictEqual(outcome(heard), { messages: messages + 5, gaps })
       }))
   })

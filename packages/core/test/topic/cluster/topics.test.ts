@@ -100,7 +100,12 @@ it("one lost small batch is repaired by two messages", () => {
         const heard = yield* listen(sim)
         yield* sim.advance("5 seconds")
         const publish = sim.on("n0", Reports.use((reports) => reports.publish("report")))
-        yield* Effect.all([sim.partition(["n0"]), publish, sim.advance(10), sim.heal, publish, sim.advance(10)])
+        yield* sim.partition(["n0"])
+        yield* publish
+        yield* sim.advance(10)
+        yield* sim.heal
+        yield* publish
+        yield* sim.advance(10)
         const sent: Array<string> = []
         yield* sim.network.observe((event) => {
           if (event._tag === "DatagramSent") sent.push(...inspect(event.payload).messages.map(({ _tag }) => _tag))

@@ -70,7 +70,10 @@ describe("three zones", () => {
       simulate(
         three,
         Effect.fnUntraced(function*({ across, heard, sim }) {
-          for (let left = count; left > 0; left--) yield* Effect.andThen(publish(sim, size), sim.advance(pause))
+          for (let left = count; left > 0; left--) {
+            yield* publish(sim, size)
+            yield* sim.advance(pause)
+          }
           yield* sim.advance("2 seconds")
           assert.deepStrictEqual(heard.map(({ length }) => length), heard.map(() => count))
           assert.isBelow(across() / (2 * count * size), 1.5)
@@ -142,11 +145,15 @@ describe("three zones", () => {
       simulate(
         three,
         Effect.fnUntraced(function*({ entered, heard, sim }) {
-          yield* Effect.andThen(publish(sim, 10_000), sim.advance(100))
+          yield* publish(sim, 10_000)
+          yield* sim.advance(100)
           const gateway = entered.findIndex((bytes) => bytes >= 10_000)
           yield* sim.crash(`n${gateway}`)
           const times: Array<number> = []
-          while (times.push(sim.now()) <= 5) yield* Effect.andThen(publish(sim, size), sim.advance(500))
+          while (times.push(sim.now()) <= 5) {
+            yield* publish(sim, size)
+            yield* sim.advance(500)
+          }
           yield* sim.advance("2 seconds")
           for (const [, ...arrivals] of heard.toSpliced(gateway, 1)) {
             assert.lengthOf(arrivals, 5)
@@ -175,10 +182,12 @@ describe("three zones", () => {
     simulate(
       "abb",
       Effect.fnUntraced(function*({ entered, heard, sim }) {
-        yield* Effect.andThen(publish(sim, 10_000), sim.advance(100))
+        yield* publish(sim, 10_000)
+        yield* sim.advance(100)
         const gateway = entered.findIndex((bytes) => bytes >= 10_000)
         const blocked = [gateway === 1 ? "n2" : "n1"]
-        yield* Effect.andThen(sim.inject([Fault.resetConnections(blocked), Fault.blockTcp(blocked)]), sim.advance(100))
+        yield* sim.inject([Fault.resetConnections(blocked), Fault.blockTcp(blocked)])
+        yield* sim.advance(100)
         yield* sim.on("n0", News.use(({ publish }) => Effect.replicateEffect(publish("x".repeat(100)), 50)))
         yield* sim.advance("1 second")
         assert.deepStrictEqual(heard.map(({ length }) => length), [51, 51, 51])
@@ -189,7 +198,8 @@ describe("three zones", () => {
     simulate(
       "abbb",
       Effect.fnUntraced(function*({ entered, heard, sim }) {
-        yield* Effect.andThen(publish(sim, 10_000), sim.advance(100))
+        yield* publish(sim, 10_000)
+        yield* sim.advance(100)
         yield* sim.partition(["n0"], [`n${entered.findIndex((bytes) => bytes >= 10_000)}`])
         const startedAt = sim.now()
         yield* sim.on("n0", News.use(({ publish }) => Effect.replicateEffect(publish("x".repeat(10_000)), 300)))

@@ -46,7 +46,11 @@ const test = <E>(
 
 const agree = (sim: Cluster) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
-const restart = (sim: Cluster, name: string) => Effect.all([sim.stop(name), sim.start(name), agree(sim)])
+const restart = (sim: Cluster, name: string) => Effect.gen(function*() {
+  yield* sim.stop(name)
+  yield* sim.start(name)
+  yield* agree(sim)
+})
 
 /**
  * Runs steps while one node publishes messages, calls another node and reads a stream from it. Checks that no message
@@ -70,7 +74,9 @@ const underLoad = Effect.fnUntraced(
       yield* fork(from!, Stream.runForEach(peer.Ticks(), () => count("ticks")))
     ]
     yield* fork(from!, Effect.repeat(Effect.delay(publish, "200 millis"), { until: () => isDone }))
-    yield* Effect.all([sim.advance("500 millis"), steps, sim.advance("1 second")])
+    yield* sim.advance("500 millis")
+    yield* steps
+    yield* sim.advance("1 second")
     isDone = true
     counts.calls = counts.ticks = 0
     yield* sim.advance("5 seconds")
@@ -183,7 +189,10 @@ describe("a rotation", () => {
         yield* sim.advance("5 seconds")
       }
       assert.deepStrictEqual(yield* readersOf(sim, "after"), names)
-      for (const name of names) yield* Effect.andThen(sim.crash(name), sim.start(name))
+      for (const name of names) {
+        yield* sim.crash(name)
+        yield* sim.start(name)
+      }
       assert.sameMembers(yield* readersOf(sim, "restarted"), names)
     })
   }

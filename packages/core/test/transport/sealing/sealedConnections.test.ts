@@ -126,7 +126,8 @@ describe("a handshake", () => {
       yield* toClient.write(forge(toServer.bytes()))
       assert.strictEqual((yield* Effect.flip(Fiber.join(connecting))).reason._tag, "NotAuthenticated")
       assert.deepStrictEqual([client.refusals, toClient.code], [[reason], 1000])
-      yield* Effect.andThen(Effect.forkScoped(connect(client, attacker)), settle)
+      yield* Effect.forkScoped(connect(client, attacker))
+      yield* settle
       assert.deepStrictEqual(accepted.map(({ bytes }) => [bytes()[0], bytes().length]), [[0xe7, 52], [0xe7, 52]])
     })
   }

@@ -24,7 +24,8 @@ describe("a call", () => {
       const { run, store } = yield* startBox(boxes(scripts))
       const hung = yield* fork(run("hang"))
       const others = yield* fork(Effect.all([run("fail"), run("die"), run("add", "x")], { concurrency: 3 }))
-      yield* Effect.andThen(settle, Fiber.interrupt(hung))
+      yield* settle
+      yield* Fiber.interrupt(hung)
       assert.deepStrictEqual(yield* Fiber.join(others), ["refused", "defect", "x"])
       assert.lengthOf(yield* store.memory.events({ key: "Box/a", after: 0, limit: 10 }), 1)
     })
@@ -40,7 +41,8 @@ describe("a call", () => {
         if (text === "refused") return yield* Effect.fail(text)
       })
       const { run, store } = yield* startBox(boxes({ order }))
-      yield* Effect.andThen(run("order", "refused"), run("order", "accepted"))
+      yield* run("order", "refused")
+      yield* run("order", "accepted")
       assert.lengthOf(store.written, 1)
       const { events, value } = store.written[0]!
       assert.lengthOf(events, 1)
@@ -63,7 +65,8 @@ describe("a call", () => {
     "gives no reply, error or stream element before the state is stored",
     Effect.fnUntraced(function*() {
       const { client, run, store } = yield* startBox(boxes(scripts))
-      yield* Effect.andThen(run("get"), store.writes.close)
+      yield* run("get")
+      yield* store.writes.close
       const firstChange = outcome(
         Effect.map(Stream.runCollect(Stream.take(client.Changes(), 1)), (lists) => lists.flat())
       )
@@ -79,9 +82,13 @@ describe("a call", () => {
     "shares its commit with concurrent calls, and writes only its own events",
     Effect.fnUntraced(function*() {
       const { run, store } = yield* startBox(boxes({}, { maxEvents: 3 }))
-      yield* Effect.andThen(run("add"), store.writes.close)
+      yield* run("add")
+      yield* store.writes.close
       const calls = yield* Effect.forEach(Array(20), () => fork(run("add")))
-      yield* Effect.all([settle, store.writes.open, Fiber.joinAll(calls), run("add")])
+      yield* settle
+      yield* store.writes.open
+      yield* Fiber.joinAll(calls)
+      yield* run("add")
       assert.isAtMost(store.written.length, 4)
       assert.deepStrictEqual(store.written.at(-1)!.events.map(({ position }) => position), [22])
       assert.lengthOf(yield* store.memory.events({ key: "Box/a", after: 0, limit: 10 }), 3)
@@ -93,7 +100,10 @@ describe("a call", () => {
     Effect.fnUntraced(function*() {
       const former = yield* startBox(boxes())
       const { run, store } = yield* startBox(boxes(), former.store)
-      yield* Effect.all([former.run("get"), run("add", "new"), run("delete"), advance(1)])
+      yield* former.run("get")
+      yield* run("add", "new")
+      yield* run("delete")
+      yield* advance(1)
       assert.notInclude(yield* former.run("add", "old"), "old")
       assert.isTrue((yield* store.memory.inspect("Box/a"))?.isEmpty)
     })
@@ -103,7 +113,8 @@ describe("a call", () => {
     "succeeds after the store has collected the empty row of its active entity",
     Effect.fnUntraced(function*() {
       const { run, store } = yield* startBox(boxes())
-      yield* Effect.all([run("get"), advance(3600)])
+      yield* run("get")
+      yield* advance(3600)
       assert.strictEqual(yield* store.memory.collect(10), 1)
       assert.strictEqual(yield* run("add", "x"), "x")
     })
@@ -116,7 +127,8 @@ describe("a call", () => {
         boxes({ close: (state) => Effect.andThen(state.delete, state.emit("closed")) })
       )
       assert.deepStrictEqual(yield* Effect.all([run("add", "x"), run("close")]), ["x", ""])
-      yield* Effect.andThen(advance(3600), store.memory.collect(10))
+      yield* advance(3600)
+      yield* store.memory.collect(10)
       assert.isUndefined(yield* store.memory.inspect("Box/a"))
     })
   )
@@ -134,7 +146,8 @@ describe("a call", () => {
       assert.strictEqual(yield* Fiber.join(refused), "Overloaded")
       yield* Effect.replicateEffect(advance(1), 8)
       assert.deepStrictEqual(yield* Fiber.joinAll(calls), ["StoreUnavailable", "StoreUnavailable"])
-      yield* Effect.andThen(store.writes.open, advance(1))
+      yield* store.writes.open
+      yield* advance(1)
       assert.strictEqual(yield* run("add", "later"), "later")
     })
   )
@@ -157,7 +170,9 @@ describe("a call", () => {
       const { addTo, writes } = yield* startSlow(600, { timeout: "3 seconds" })
       const load = (start: number) =>
         Effect.forEach(Array(30), (_, index) => Effect.tap(addTo(start + index), advance(0.25)))
-      yield* Effect.all([writes.close, load(0), writes.open])
+      yield* writes.close
+      yield* load(0)
+      yield* writes.open
       const calls = yield* load(30)
       assert.deepStrictEqual(calls[20]!.pollUnsafe(), Exit.succeed("x"))
     })
@@ -167,7 +182,11 @@ describe("a call", () => {
     "is refused above the bound if the store answers, but falls behind",
     Effect.fnUntraced(function*() {
       const { addTo } = yield* startSlow(1900, { maxUncommitted: 1000 })
-      yield* Effect.all([addTo(1), advance(0.1), addTo(2), advance(1.8), advance(1)])
+      yield* addTo(1)
+      yield* advance(0.1)
+      yield* addTo(2)
+      yield* advance(1.8)
+      yield* advance(1)
       const call = yield* Effect.tap(addTo(3), settle)
       assert.deepStrictEqual(call.pollUnsafe(), Exit.succeed("Overloaded"))
     })
@@ -177,7 +196,9 @@ describe("a call", () => {
     "ends when its entity is loaded again, and does not run beside the new handlers",
     Effect.fnUntraced(function*() {
       const { run, store } = yield* startBox(boxes(scripts, { timeout: "1 second" }))
-      yield* Effect.all([store.writes.close, fork(run("add")), settle])
+      yield* store.writes.close
+      yield* fork(run("add"))
+      yield* settle
       const hung = yield* fork(run("hang"))
       yield* advance(2)
       assert.isDefined(hung.pollUnsafe())
@@ -253,7 +274,11 @@ describe("a handler without the mutex", () => {
         yield* fork(client.Next()),
         yield* fork(Effect.map(Stream.runHead(client.All()), Option.getOrThrow))
       ]
-      yield* Effect.all([settle, store.writes.close, fork(client.Put()), settle, settle])
+      yield* settle
+      yield* store.writes.close
+      yield* fork(client.Put())
+      yield* settle
+      yield* settle
       assert.isEmpty(readers.filter((reader) => reader.pollUnsafe() !== undefined))
       yield* store.writes.open
       assert.deepStrictEqual(yield* Fiber.joinAll(readers), [1, 1])
@@ -264,7 +289,8 @@ describe("a handler without the mutex", () => {
     "fails if another handler occupies the entity for too long, so a cycle of calls ends",
     Effect.fnUntraced(function*() {
       const client = yield* (yield* start(Tap, taps, yield* makeStore))("a")
-      yield* Effect.andThen(fork(client.Hang()), settle)
+      yield* fork(client.Hang())
+      yield* settle
       const peek = yield* fork(outcome(Effect.as(client.Peek(), [])))
       yield* advance(30)
       assert.deepStrictEqual(peek.pollUnsafe(), Exit.succeed("EntityBusy"))
@@ -277,7 +303,9 @@ describe("a handler without the mutex", () => {
       const client = yield* (yield* start(Tap, taps, yield* makeStore))("a")
       const next = yield* fork(client.Next())
       // the empty row may be gone after this time
-      yield* Effect.all([advance(3600), client.Peek(), settle])
+      yield* advance(3600)
+      yield* client.Peek()
+      yield* settle
       assert.isDefined(next.pollUnsafe())
     })
   )
@@ -306,7 +334,10 @@ describe("a call id", () => {
     "refuses a duplicate for which its caller no longer waits",
     Effect.fnUntraced(function*() {
       const { run, send } = yield* startCaller
-      yield* Effect.all([send("add", "1 1 0"), send("add", "2 2 1"), send("add", "3 2 0"), send("add", "4 2 0")])
+      yield* send("add", "1 1 0")
+      yield* send("add", "2 2 1")
+      yield* send("add", "3 2 0")
+      yield* send("add", "4 2 0")
       assert.strictEqual(yield* send("add", "1 1 0"), "CallExpired: Forgotten")
       assert.strictEqual(yield* send("add", "3 2 0"), "CallExpired: Forgotten")
       assert.strictEqual(yield* run("get"), "1 1 0,2 2 1,3 2 0,4 2 0")
@@ -348,7 +379,8 @@ describe("an idempotency key", () => {
     "refuses another payload until its retention ends",
     Effect.fnUntraced(function*() {
       const { run } = yield* startBox(boxes({}, { keyRetention: "1 hour" }))
-      yield* Effect.andThen(withKey(run("add", "x")), advance(3599))
+      yield* withKey(run("add", "x"))
+      yield* advance(3599)
       assert.strictEqual(yield* withKey(run("add", "y")), "KeyReused")
       yield* advance(2)
       assert.strictEqual(yield* withKey(run("add", "y")), "x,y")
@@ -383,7 +415,9 @@ describe("the layer", () => {
     class C extends Context.Service<C, "c">()("C") {}
     const durable = DurableEntity.make(Entity.make("Pinged", [Ping]), { ...options, timer: Schema.String })
     const layer = durable.toLayer(Effect.fnUntraced(function*(state) {
-      yield* Effect.all([A, Entity.CurrentAddress, Effect.scope])
+      yield* A
+      yield* Entity.CurrentAddress
+      yield* Effect.scope
       return {
         Ping: () => Effect.andThen(B, state.setTimer("x")),
         onTimer: ({ payload }) => Effect.andThen(C, state.update((count) => count + payload.length))

@@ -54,8 +54,15 @@ const ids = (options?: DurableEntity.ListOptions) =>
 describe("states", () => {
   test("has the state after each change, without events, through a restart and a deletion", function*() {
     const seen = yield* collect(Boxes.states("a"))
-    yield* Effect.all([call("a", "set", "x"), advance(0), call("a", "set", "x"), call("a", "later", "get")])
-    yield* Effect.all([EntityTest.restart, call("a", "set", "y"), advance(1), call("a", "delete"), advance(0)])
+    yield* call("a", "set", "x")
+    yield* advance(0)
+    yield* call("a", "set", "x")
+    yield* call("a", "later", "get")
+    yield* EntityTest.restart
+    yield* call("a", "set", "y")
+    yield* advance(1)
+    yield* call("a", "delete")
+    yield* advance(0)
     assert.deepStrictEqual(seen, [[], ["x"], ["y"], []])
   })
 
@@ -65,7 +72,8 @@ describe("states", () => {
     const fast = yield* collect(Boxes.states("a"))
     for (let count = 1; count <= 20; count++) yield* call("a", "set", `${count}`)
     assert.deepStrictEqual(fast.at(-1), ["20"])
-    yield* Effect.andThen(latch.open, settle)
+    yield* latch.open
+    yield* settle
     assert.deepStrictEqual(slow, [[], ["20"]])
   })
 
@@ -81,7 +89,9 @@ describe("list", () => {
   test("has each entity on one page, with its state", function*() {
     const all = ["", "a", "a/b", "b\n", "c"]
     for (const id of all) yield* call(id, "set", id)
-    yield* Effect.all([call("a.read", "get"), call("a.gone", "add"), call("a.gone", "delete")])
+    yield* call("a.read", "get")
+    yield* call("a.gone", "add")
+    yield* call("a.gone", "delete")
     const pages = []
     let after: string | undefined
     do {
@@ -107,7 +117,8 @@ describe("list", () => {
   })
 
   test("reports an unreadable entity, and lists the others", function*() {
-    yield* Effect.all([put(yield* EntityStore, writeOf("Box/a")), call("b", "add")])
+    yield* put(yield* EntityStore, writeOf("Box/a"))
+    yield* call("b", "add")
     const { unreadable } = yield* Boxes.list()
     assert.deepStrictEqual(unreadable.map(({ id, reason }) => [id, reason._tag]), [["a", "Unreadable"]])
     assert.deepStrictEqual(yield* ids(), ["b"])
@@ -135,12 +146,10 @@ describe("delete", () => {
       function*(mails) {
         yield* call("a", "add", "x")
         const updates = yield* collect(Boxes.follow("a"))
-        yield* Effect.all([
-          call("a", order, "mail"),
-          call("new", order, "mail"),
-          call("a", "delete"),
-          EntityTest.restart
-        ])
+        yield* call("a", order, "mail")
+        yield* call("new", order, "mail")
+        yield* call("a", "delete")
+        yield* EntityTest.restart
         assert.isEmpty(yield* ids())
         yield* Effect.replicateEffect(advance(5), 4)
         assert.deepStrictEqual(mails, ["mail ", "mail "])
@@ -153,12 +162,17 @@ describe("delete", () => {
   }
 
   test("removes timers with a time, and the timers of other handlers", function*() {
-    yield* Effect.all([call("a", "now", "revive"), call("a", "timed", "revive"), advance(1), advance(10)])
+    yield* call("a", "now", "revive")
+    yield* call("a", "timed", "revive")
+    yield* advance(1)
+    yield* advance(10)
     assert.isEmpty(yield* call("a", "get"))
   })
 
   test("ends when its timer changes the entity", function*() {
-    yield* Effect.all([call("a", "add", "x"), call("a", "before", "revive"), advance(5)])
+    yield* call("a", "add", "x")
+    yield* call("a", "before", "revive")
+    yield* advance(5)
     assert.deepStrictEqual((yield* Boxes.list()).entities, [{ id: "a", state: ["revived"] }])
   })
 })
@@ -169,42 +183,57 @@ describe("the events of a deleted entity", () => {
   const follow = (options: DurableEntity.FollowOptions) =>
     Effect.map(collect(Boxes.follow("a", options)), (updates) => updates.map(show))
 
-  const addSecrets = Effect.all([call("a", "add", "first secret"), call("a", "add", "second secret")])
+  const addSecrets = Effect.gen(function*() {
+    yield* call("a", "add", "first secret")
+    yield* call("a", "add", "second secret")
+  })
 
   test("are hidden from the cursor 0, also after a restart", function*() {
-    yield* Effect.all([addSecrets, call("a", "delete"), EntityTest.restart])
+    yield* addSecrets
+    yield* call("a", "delete")
+    yield* EntityTest.restart
     assert.deepStrictEqual(yield* follow({ after: "0" }), ["Gap", "State"])
     assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap"])
   })
 
   test("are hidden from an old cursor while another follower keeps them in the cache", function*() {
     const connected = yield* collect(Boxes.follow("a"))
-    yield* Effect.all([addSecrets, call("a", "delete"), advance(0)])
+    yield* addSecrets
+    yield* call("a", "delete")
+    yield* advance(0)
     assert.deepStrictEqual(yield* follow({ after: connected[1]!.cursor }), ["Gap", "State"])
   })
 
   test("stay hidden if the deleting call creates the entity again", function*() {
-    yield* Effect.all([addSecrets, call("a", "replace", "new")])
+    yield* addSecrets
+    yield* call("a", "replace", "new")
     assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap", "new"])
   })
 
   test("stay hidden in the cache if a later call creates the entity again", function*() {
     yield* collect(Boxes.follow("a"))
-    yield* Effect.all([addSecrets, call("a", "delete"), call("a", "add", "new"), advance(0)])
+    yield* addSecrets
+    yield* call("a", "delete")
+    yield* call("a", "add", "new")
+    yield* advance(0)
     assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap", "new"])
   })
 
   test("stay hidden in the cache after the store has removed the row", function*() {
     const store = yield* EntityStore
     yield* collect(Boxes.follow("a"))
-    yield* Effect.all([addSecrets, call("a", "delete"), advance(3600), store.collect(10)])
+    yield* addSecrets
+    yield* call("a", "delete")
+    yield* advance(3600)
+    yield* store.collect(10)
     assert.isUndefined(yield* store.inspect("Box/a"))
     assert.isEmpty(yield* follow({ after: "0" }))
   })
 
   test("reach a connected follower, even if the deleting call emits several pages", function*() {
     const connected = yield* collect(Boxes.follow("a", { after: "0" }))
-    yield* Effect.all([call("a", "close", "600"), advance(1)])
+    yield* call("a", "close", "600")
+    yield* advance(1)
     assert.deepStrictEqual(connected.map(show), [...new Array<string>(600).fill("closing"), "Deleted"])
   })
 })

@@ -99,11 +99,15 @@ describe("a healthy timer", () => {
     inCluster(
       timers(({ failures }) => Effect.andThen(Effect.sync(() => seen.push(failures)), Effect.never)),
       Effect.fnUntraced(function*({ run, sim }) {
-        yield* Effect.andThen(run("set"), sim.advance("1 second"))
+        yield* run("set")
+        yield* sim.advance("1 second")
         // the first move is a stop, and the return of that runner is the next one
         for (let round = 0; round < 2; round++) {
           const owner = yield* ClusterTest.runnerOf(sim, Box, "a")
-          yield* Effect.all([sim.stop(owner), sim.advance("3 seconds"), sim.start(owner), sim.advance("6 seconds")])
+          yield* sim.stop(owner)
+          yield* sim.advance("3 seconds")
+          yield* sim.start(owner)
+          yield* sim.advance("6 seconds")
         }
         assert.deepStrictEqual(seen, [0, 0, 0, 0, 0])
       }),
@@ -123,7 +127,9 @@ describe("a healthy timer", () => {
         second: (state) => add(state, "fired")
       }).pipe(Layer.provide(counting)),
       Effect.fnUntraced(function*({ owner, run, sim }) {
-        yield* Effect.all([run("set"), sim.stop(owner), sim.advance("10 seconds")])
+        yield* run("set")
+        yield* sim.stop(owner)
+        yield* sim.advance("10 seconds")
         assert.strictEqual(writes, 3)
         assert.strictEqual(yield* run("get"), "fired")
       })
@@ -171,7 +177,13 @@ describe("a call", () => {
     (nodes) => {
       const culprit = makeCulprit((node) => Fault.pause(node, { for: "3500 millis" }))
       inCluster(
-        boxes({ work: (state) => Effect.all([culprit.work, Effect.sleep("1 second"), add(state, "x")]) }),
+        boxes({
+          work: (state) => Effect.gen(function*() {
+            yield* culprit.work
+            yield* Effect.sleep("1 second")
+            yield* add(state, "x")
+          })
+        }),
         Effect.fnUntraced(function*({ run, sim }) {
           const result = yield* Effect.forkChild(run("work"))
           yield* culprit.watch(sim, 40, () => result.pollUnsafe() !== undefined)
@@ -203,7 +215,8 @@ describe("a call", () => {
       Effect.sleep("3 seconds"),
       Effect.fnUntraced(function*(sim, result) {
         for (let round = 0; round < 3; round++) {
-          yield* Effect.andThen(sim.advance("500 millis"), sim.inject(Fault.resetConnections(["n0"])))
+          yield* sim.advance("500 millis")
+          yield* sim.inject(Fault.resetConnections(["n0"]))
         }
         yield* sim.advance("500 millis")
         for (const node of ["n1", "n2", "n3"]) yield* sim.inject(Fault.kill(node, { for: "10 seconds" }))
@@ -231,7 +244,8 @@ describe("a call", () => {
       Effect.fnUntraced(function*({ run, sim }) {
         const result = yield* Effect.forkChild(run("work"))
         for (let round = 0; round < 3; round++) {
-          yield* Effect.andThen(sim.advance("8 seconds"), sim.inject(Fault.storeOutage({ for: "4 seconds" })))
+          yield* sim.advance("8 seconds")
+          yield* sim.inject(Fault.storeOutage({ for: "4 seconds" }))
         }
         assert.strictEqual(yield* Fiber.join(result), "x")
       }),
@@ -246,7 +260,8 @@ describe("a call", () => {
       Effect.fnUntraced(function*(sim, result) {
         for (let round = 0; round < 3; round++) {
           yield* sim.inject(Fault.partition(["n0"], { for: "2500 millis" }))
-          yield* Effect.andThen(sim.advance("4 seconds"), sim.inject(Fault.resetConnections(["n0"])))
+          yield* sim.advance("4 seconds")
+          yield* sim.inject(Fault.resetConnections(["n0"]))
           yield* sim.advance("1 second")
         }
         assert.strictEqual(yield* Fiber.join(result), "x")

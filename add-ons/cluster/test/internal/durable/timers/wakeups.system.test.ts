@@ -23,9 +23,12 @@ describe("a wrong clock", () => {
     inCluster(
       boxes(scripts),
       Effect.fnUntraced(function*({ owner, run, sim }) {
-        yield* Effect.andThen(run("soon", "fire"), sim.advance("1 second"))
-        yield* Effect.andThen(sim.inject(Fault.clockJump(owner, -hour)), sim.advance("5 seconds"))
-        yield* Effect.andThen(sim.inject(Fault.clockJump(owner, hour)), sim.advance("1100 millis"))
+        yield* run("soon", "fire")
+        yield* sim.advance("1 second")
+        yield* sim.inject(Fault.clockJump(owner, -hour))
+        yield* sim.advance("5 seconds")
+        yield* sim.inject(Fault.clockJump(owner, hour))
+        yield* sim.advance("1100 millis")
         assert.strictEqual(yield* run("get"), "fired")
       }),
       { nodes: 1 }
@@ -35,8 +38,10 @@ describe("a wrong clock", () => {
     inCluster(
       boxes(scripts),
       Effect.fnUntraced(function*({ owner, run, sim }) {
-        yield* Effect.andThen(sim.inject(Fault.clockJump(owner, hour)), run("now", "slow"))
-        yield* Effect.andThen(sim.kill(owner), sim.advance("10 seconds"))
+        yield* sim.inject(Fault.clockJump(owner, hour))
+        yield* run("now", "slow")
+        yield* sim.kill(owner)
+        yield* sim.advance("10 seconds")
         assert.strictEqual(yield* run("get"), "fired")
       })
     ))
@@ -46,9 +51,12 @@ describe("a wrong clock", () => {
     inCluster(
       boxes({ ...scripts, flaky: (state) => ++attempts < 4 ? Effect.fail("error") : add(state, "fired") }),
       Effect.fnUntraced(function*({ owner, run, sim }) {
-        yield* Effect.all([sim.inject(Fault.clockJump(owner, hour)), run("now", "flaky"), sim.advance("6 seconds")])
+        yield* sim.inject(Fault.clockJump(owner, hour))
+        yield* run("now", "flaky")
+        yield* sim.advance("6 seconds")
         assert.strictEqual(attempts, 3)
-        yield* Effect.andThen(sim.inject(Fault.clockJump(owner, -hour)), sim.advance("7 seconds"))
+        yield* sim.inject(Fault.clockJump(owner, -hour))
+        yield* sim.advance("7 seconds")
         assert.strictEqual(yield* run("get"), "fired")
       }),
       { nodes: 1 }
@@ -71,7 +79,10 @@ describe("timers that hang", () => {
       Layer.merge(boxes(), mails(() => started++)),
       Effect.fnUntraced(function*({ owner, sim }) {
         const mail = yield* sim.on(owner, Mail.client)
-        for (const id of "abcdeabcde") yield* Effect.andThen(sim.on(owner, mail(id).Send()), sim.advance("100 millis"))
+        for (const id of "abcdeabcde") {
+          yield* sim.on(owner, mail(id).Send())
+          yield* sim.advance("100 millis")
+        }
         assert.strictEqual(started, 10)
       }),
       oneShard
@@ -119,7 +130,9 @@ describe("timers that hang", () => {
     inCluster(
       Layer.merge(seats, mails(() => started++)),
       Effect.fnUntraced(function*({ owner, run, sim }) {
-        yield* Effect.all([sim.on(owner, plant), sim.on(owner, call("a", "set")), sim.advance("12500 millis")])
+        yield* sim.on(owner, plant)
+        yield* sim.on(owner, call("a", "set"))
+        yield* sim.advance("12500 millis")
         assert.strictEqual(started, 2048)
         assert.strictEqual(yield* run("get"), "fired")
       }),

@@ -58,7 +58,10 @@ const timed = <E>(failover: Effect.Effect<unknown, E>) =>
 /** The primary vanishes without a word, and new connections of `relays` reach the standby. */
 const silentFailover = (cluster: Cluster, relays = cluster.relays) =>
   timed(Effect.gen(function*() {
-    for (const relay of cluster.relays) yield* Effect.andThen(relay.silence, relay.leadTo(undefined))
+    for (const relay of cluster.relays) {
+      yield* relay.silence
+      yield* relay.leadTo(undefined)
+    }
     for (const relay of relays) yield* relay.leadTo(cluster.standby.port)
     yield* cluster.primary.crash
     yield* cluster.standby.promote
@@ -100,7 +103,9 @@ describe.skipIf(Postgres.isSkipped)("a failover of PostgreSQL", { concurrent: tr
       { storage, counters: { timeout: "2 minutes" } },
       Effect.fnUntraced(function*(cluster) {
         const { check } = yield* cluster.a.on(keepAdding)
-        yield* Effect.all([check, silentFailover(cluster), check])
+        yield* check
+        yield* silentFailover(cluster)
+        yield* check
       })
     )
   }

@@ -141,11 +141,13 @@ describe.skipIf(PgBouncer.isSkipped)("pools", { concurrent: true, timeout: 120_0
         onA(Effect.forEach(ids, (id) => Effect.eventually(DurableEntity.withKey(key)(add(id))), { concurrency: 12 }))
       assert.deepStrictEqual(yield* addToAll("first"), ids.map(() => 1))
 
-      yield* Effect.andThen(relay.silence, relay.leadTo(undefined))
+      yield* relay.silence
+      yield* relay.leadTo(undefined)
       const failures = Effect.forEach(ids, (id) => Effect.flip(add(id)), { concurrency: 12 })
       const errors = yield* onA(Effect.timeout(DurableEntity.withKey("second")(failures), "15 seconds"))
       for (const error of errors) assert.strictEqual(reasonOf(error)?._tag, "StoreUnavailable")
-      yield* Effect.andThen(relay.leadTo(pooler.port), relay.reset)
+      yield* relay.leadTo(pooler.port)
+      yield* relay.reset
       assert.deepStrictEqual(yield* addToAll("second"), ids.map(() => 2))
     })
   )
