@@ -151,7 +151,7 @@ export const measure = Effect.fnUntraced(function*(options: Options) {
   })
   const rows = {
     bytesPerMessage: yield* row("a message of 200 B, at 200 a second, B", "message", without.message / 6),
-    bytesPerWrite: yield* row("a write of 100 B, at 10 a second, B", "write", without.write / 6),
+    bytesPerWrite: yield* row("a write of 100 B, at 10 a second, B", "write", without.write / 5),
     bytesPerDeploy: yield* row("a rolling deploy with a map of 1 MB, B", "deploy", without.deploy / 10),
     lostMessages: yield* row("the entry of a zone loses power: lost messages", "lost", 0),
     longestDelay: yield* row("the entry of a zone loses power: longest delay, ms", "late", 2000)
