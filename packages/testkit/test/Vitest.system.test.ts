@@ -1,4 +1,4 @@
-/** Tests the report of a failed simulation. The simulation runs in a separate vitest process. */
+/** Tests the report of a failed simulation, and the progress of a search. The simulation runs in a separate vitest process. */
 import { assert, describe, it } from "@effect/vitest"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -6,14 +6,14 @@ import { join } from "node:path"
 import { root, runSync } from "../../../tests/support/processes.ts"
 
 /**
- * Runs `failing.test.ts`: the tests with this name, or all tests. Returns the report of each failure, and the whole
+ * Runs a file of `fixtures`: the tests with this name, or all tests. Returns the report of each failure, and the whole
  * output.
  */
-const run = (name = "", replay?: string) => {
+const runFile = (file: string, name = "", replay?: string) => {
   const directory = mkdtempSync(join(tmpdir(), "gossip-vitest-"))
   const { output } = runSync(
     join(root, "node_modules/.bin/vitest"),
-    ["run", "--root", join(import.meta.dirname, "fixtures"), "-t", name],
+    ["run", file, "--root", join(import.meta.dirname, "fixtures"), "-t", name],
     { cwd: directory, env: { SIMULATION_REPLAY: replay } }
   )
   const failures = output.split(/^ FAIL {2}/m).slice(1).map((report) => {
@@ -27,6 +27,8 @@ const run = (name = "", replay?: string) => {
   rmSync(directory, { recursive: true })
   return { output, failures }
 }
+
+const run = (name?: string, replay?: string) => runFile("failing.test.ts", name, replay)
 
 describe("the report of a failed simulation", () => {
   // run all failing tests in one process, which is faster
@@ -76,5 +78,28 @@ describe("the report of a failed simulation", () => {
       run("a failing search", "seed 1").output,
       "expected the text that a failed run prints after \"replay:\""
     )
+  })
+})
+
+describe("the progress of a search", () => {
+  const { output } = runFile("slow.test.ts")
+
+  it("does not appear in the first 10 s", () => {
+    assert.notInclude(output, `the search "a short search"`)
+  })
+
+  it("appears about every 10 s", () => {
+    assert.deepStrictEqual(output.match(/^the search "a long search".*/gm), [
+      `the search "a long search" has run for 12 s, and has passed 3 of 7 runs`,
+      `the search "a long search" has run for 24 s, and has passed 6 of 7 runs`
+    ])
+  })
+
+  it("appears before the search ends, with a command that replays the failure", () => {
+    assert.include(output, `the search "an endless search" has run for 12 s. Run 1 has failed`)
+    assert.include(output, "the search has tried 2 simpler schedules so far")
+    const [, token] = /^replay: SIMULATION_REPLAY='(.*)' vitest run slow.test.ts -t /m.exec(output)!
+    const [again] = runFile("slow.test.ts", "an endless search", token).failures
+    assert.include(again!.report, "invariant \"all run\" is violated")
   })
 })
