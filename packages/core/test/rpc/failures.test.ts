@@ -180,3 +180,17 @@ describe("the metric of calls", () => {
         })
     ))
 })
+
+it.each(["n0", "n1"])(
+  "a call from n0 to %s, which has no server, fails with an error that names `layerServer`",
+  (id) => {
+    const error = Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+        const client = yield* sim.on("n0", MemberRpc.client(Called))
+        return yield* sim.on("n0", Effect.flip(client.to(id).Evict()))
+      }))
+    assert.include(error.message, `the member "${id}" was not called: it has no server for this endpoint`)
+    assert.include(error.message, "`MemberRpc.layerServer`")
+  }
+)
