@@ -15,8 +15,7 @@ import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import * as Record from "effect/Record"
 import * as Redacted from "effect/Redacted"
-import * as Schema from "effect/Schema"
-import * as SchemaIssue from "effect/SchemaIssue"
+import type * as Schema from "effect/Schema"
 import * as String from "effect/String"
 import { shorten } from "./binary.ts"
 import { fail, GossipError, InvalidOption } from "./errors.ts"
@@ -106,28 +105,37 @@ const describe = (name: string, value: string | undefined): string => {
   return isSecret ? `The value comes from ${name}` : `${name} is ${shorten(describeValue(value))}`
 }
 
-/** Reads a `Config` from variables. The key `joinTimeout` stands for the variable `JOIN_TIMEOUT`. */
-export const read = <A>(config: Config.Config<A>): Effect.Effect<A, Config.ConfigError> =>
+type ReadError = GossipError<InvalidOption> | Config.ConfigError
+
+/** Like {@link read}. `optionOf` returns the name of the option that a key of the `Config` stands for. */
+const readOptions = <A>(config: Config.Config<A>, optionOf: (key: string) => string): Effect.Effect<A, ReadError> =>
   Effect.catch(
     Effect.flatMap(provider, (provider) => config.parse(ConfigProvider.constantCase(provider))),
-    Effect.fnUntraced(function*(error) {
+    Effect.fnUntraced(function*(error): Effect.fn.Return<never, ReadError> {
       if (error.cause._tag !== "SchemaError") return yield* Effect.fail(error)
       const { expected, keys: [key = ""] } = describeIssue(error.cause.issue)
       const name = String.configCase(key.toString())
-      const message = `${describe(name, yield* text(name))}, ${expected.replace(" | undefined", "")}`
-      const issue = new SchemaIssue.Pointer([name], new SchemaIssue.InvalidValue({ message }))
-      return yield* Effect.fail(new Config.ConfigError(new Schema.SchemaError(issue)))
+      const problem = `${describe(name, yield* text(name))}, ${expected.replace(" | undefined", "")}`
+      return yield* fail(new InvalidOption({ option: optionOf(key.toString()), problem }))
     })
   )
+
+/**
+ * Reads a `Config` from variables. The key `joinTimeout` stands for the variable `JOIN_TIMEOUT`. Fails with
+ * `InvalidOption` if a value is invalid or missing, and with `ConfigError` if the provider cannot be read.
+ */
+export const read = <A>(config: Config.Config<A>): Effect.Effect<A, ReadError> => readOptions(config, (key) => key)
 
 /** Completes the given options. Each option in `fields` that is undefined is read from its variable. */
 export const complete = <O extends object>(
   fields: Record<string, Schema.ConstraintCodec<unknown, unknown>>,
   options: O,
   group?: string
-): Effect.Effect<O, Config.ConfigError> => {
+): Effect.Effect<O, ReadError> => {
   const missing = Record.filter(fields, (_, option) => options[option as keyof O] === undefined)
-  return Effect.map(read(toConfig(missing, (option) => nameOf(option, group))), (found) => ({ ...options, ...found }))
+  const variableOf = (option: string) => nameOf(option, group)
+  const optionOf = (variable: string) => Object.keys(missing).find((each) => variableOf(each) === variable) ?? variable
+  return Effect.map(readOptions(toConfig(missing, variableOf), optionOf), (found) => ({ ...options, ...found }))
 }
 
 /**
@@ -143,5 +151,8 @@ export const explain = Effect.fnUntraced(function*<E>(
   const name = variableOf(option)
   const value = name === undefined ? undefined : yield* Effect.orElseSucceed(text(name), () => undefined)
   if (value === undefined) return yield* Effect.fail(error)
-  return yield* fail(new InvalidOption({ option, problem: `${problem}. ${describe(name!, value)}` }))
+  const source = describe(name!, value)
+  // An error of `read` or `complete` already names the variable.
+  if (problem.includes(source)) return yield* Effect.fail(error)
+  return yield* fail(new InvalidOption({ option, problem: `${problem}. ${source}` }))
 })
