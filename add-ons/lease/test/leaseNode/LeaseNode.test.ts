@@ -103,6 +103,12 @@ describe("variables", () => {
   const mistakes: ReadonlyArray<readonly [Record<string, string>, string]> = [
     [{ NODE_ENV: "production" }, "GOSSIP_DATABASE_URL"],
     [{ GOSSIP_LEASE_STORE: "sql" }, "leaseStore: local discovery"],
+    [{ GOSSIP_LEASE_STORE: "sql", NODE_ENV: "production" }, "discovery: it has no default with NODE_ENV=production"],
+    [
+      { GOSSIP_LEASE_STORE: "kubernetes", KUBERNETES_SERVICE_HOST: "10.0.0.1" },
+      "discovery: it has no default in Kubernetes"
+    ],
+    [{ GOSSIP_LEASE_STORE: "sql", NODE_ENV: "production", GOSSIP_DISCOVERY: "local" }, "leaseStore: local discovery"],
     [{ GOSSIP_DISCOVERY: "sql", GOSSIP_LEASE_STORE: "kubernetes" }, "needs its own store"],
     [{ GOSSIP_DISCOVERY: "sql" }, "needs a SqlClient"],
     [{ GOSSIP_DISCOVERY: "kubernetes", GOSSIP_SERVICE_ACCOUNT_DIRECTORY: "missing" }, "Run the node in a pod"],
