@@ -10,6 +10,8 @@ WORKDIR /app
 COPY --from=build /bundle .
 # with NODE_ENV=production, a container that lacks its discovery fails, and does not become a cluster of its own
 ENV NODE_ENV=production HOST=0.0.0.0 PORT=8080
+# a new Docker volume at /data gets the owner of this folder, so GOSSIP_DIRECTORY=/data is writable
+RUN mkdir /data && chown 1000:1000 /data
 # the user "node". Kubernetes needs the number for runAsNonRoot
 USER 1000
 EXPOSE 8080

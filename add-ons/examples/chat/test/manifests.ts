@@ -20,7 +20,7 @@ const Container = Schema.Struct({
   readinessProbe: Probe,
   livenessProbe: Probe
 })
-const Pod = Schema.Struct({ serviceAccountName: Schema.String, containers: Schema.Tuple([Container]) })
+const Pod = Schema.Struct({ serviceAccountName: Schema.optional(Schema.String), containers: Schema.Tuple([Container]) })
 const isDeployment = Schema.is(Schema.Struct({ spec: Schema.Struct({ template: Schema.Struct({ spec: Pod }) }) }))
 
 const Token = Schema.fromJsonString(Schema.Struct({ status: Schema.Struct({ token: Schema.String }) }))
@@ -56,22 +56,31 @@ const mountAccount = Effect.fnUntraced(function*(server: Kubernetes.Server, acco
   return { GOSSIP_SERVICE_ACCOUNT_DIRECTORY: folder, KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port }
 })
 
-/**
- * Creates the manifests and one pod, under the strictest security standard. Returns the variables of the pod, and the
- * paths of its probes. `references` has the values of the variables with `valueFrom`.
- */
-export const apply = Effect.fnUntraced(function*(server: Kubernetes.Server, references: Record<string, string>) {
+/** Creates the resources of a manifest and one pod, under the strictest security standard. Returns the pod's `spec`. */
+export const createAll = Effect.fnUntraced(function*(server: Kubernetes.Server, manifest: string) {
   const labels = { "pod-security.kubernetes.io/enforce": "restricted" }
   yield* server.post("/api/v1/namespaces", { metadata: { name: namespace, labels } })
-  const resources = yield* Effect.fromResult(Yaml.parseAll(yield* read("kubernetes.yaml")))
+  const resources = yield* Effect.fromResult(Yaml.parseAll(manifest))
   for (const resource of resources) yield* create(server, resource)
   const { spec } = resources.find(isDeployment)!.spec.template
+  // A pod needs its service account, and this server has no controller that creates the default one.
+  if (spec.serviceAccountName === undefined) {
+    yield* create(server, { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } })
+  }
   yield* create(server, { apiVersion: "v1", kind: "Pod", metadata: { name: "chat" }, spec })
+  return spec
+})
 
+/**
+ * Applies the manifest of the chat. Returns the variables of its pod, and the paths of its probes. `references` has the
+ * values of the variables with `valueFrom`.
+ */
+export const apply = Effect.fnUntraced(function*(server: Kubernetes.Server, references: Record<string, string>) {
+  const spec = yield* createAll(server, yield* read("kubernetes.yaml"))
   const [{ env, livenessProbe, readinessProbe, startupProbe }] = spec.containers
   const variables = env.map(({ name, value }) => [name, value ?? references[name] ?? assert.fail(name)] as const)
   return {
-    env: { ...Object.fromEntries(variables), ...yield* mountAccount(server, spec.serviceAccountName) },
+    env: { ...Object.fromEntries(variables), ...yield* mountAccount(server, spec.serviceAccountName!) },
     probes: [startupProbe, readinessProbe, livenessProbe].map(({ httpGet }) => httpGet.path)
   }
 })
