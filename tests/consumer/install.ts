@@ -10,12 +10,18 @@ export const managers = { npm: "npm install", pnpm: `npx --yes ${packageManager}
 
 export type Manager = keyof typeof managers
 
+const separator = " && npm install "
+
 /**
- * Splits each printed command into the shell command that copies the tarballs, and the packages that it then installs.
- * So the test can delete the originals between these two steps.
+ * Splits each printed command into the shell command that copies the tarballs, and the arguments of each install that
+ * follows. So the test can delete the originals between these two steps.
  */
 export const parse = (output: string) =>
-  Array.from(output.matchAll(/^(.+) && npm install (.+)$/gm), ([, copy, packages]) => ({
-    copy: copy!,
-    packages: packages!
-  }))
+  output.split("\n").filter((line) => line.includes(separator)).map((line) => {
+    const [copy, ...installs] = line.split(separator)
+    return { copy: copy!, installs }
+  })
+
+/** Returns the shell command that runs these installs with a package manager. */
+export const commandFor = (manager: Manager, installs: ReadonlyArray<string>): string =>
+  installs.map((packages) => `${managers[manager]} ${packages}`).join(" && ")

@@ -13,6 +13,7 @@ import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
 import { parseReadme } from "./readmes.ts"
 import {
+  checkProductionInstall,
   checkProject,
   checkRelease,
   checkWithPnpm,
@@ -27,12 +28,12 @@ import * as Typings from "./typings.ts"
 const mainReadme = parseReadme("README.md")
 const readmes = findFiles("packages/*/README.md").map(parseReadme)
 
-/** The first command must install only the four packages of the library, and no driver for a database. */
+/** The first command must install only the library and its tools, and no driver for a database. */
 const checkLibraryAlone = Effect.fnUntraced(function*(project: Project) {
   const fs = yield* FileSystem.FileSystem
   yield* followReadmes(project, [mainReadme])
   const ours = yield* fs.readDirectory(Path.join(project.folder, "node_modules/@effect-gossip"))
-  Assert.deepEqual(ours.toSorted(), ["core", "node", "testkit", "transport-udp"])
+  Assert.deepEqual(ours.toSorted(), ["cli", "core", "dashboard", "node", "testkit", "transport-udp"])
   const ofEffect = yield* fs.readDirectory(Path.join(project.folder, "node_modules/@effect"))
   Assert.deepEqual(ofEffect.filter((name) => name.startsWith("sql")), [])
 })
@@ -60,15 +61,16 @@ const program = Effect.gen(function*() {
 
   const { all, library, pnpm, tools } = yield* createProjects(readmes, {
     library: 1,
-    tools: 2,
-    pnpm: 2,
-    all: hasAddOns ? 3 : 2
+    tools: 1,
+    pnpm: 1,
+    all: hasAddOns ? 2 : 1
   })
   yield* checkRelease(readmes)
   yield* step("compiled the samples of the guides against the built typings", Typings.checkSamples(root))
   const installs = [checkLibraryAlone(library), followReadmes(tools, [mainReadme, ...readmes]), checkAllLoad(all)]
   yield* Effect.all(installs, { concurrency: "unbounded" })
   yield* checkProject(tools.folder)
+  yield* checkProductionInstall(tools.folder)
 
   const page = Path.join(tools.folder, "page.mjs")
   yield* fs.copyFile(Path.join(import.meta.dirname, "page.mjs"), page)

@@ -1,6 +1,7 @@
 /** The steps that the consumer tests of the library and of the add-ons have in common. */
 import { Clock, Console, Effect, FileSystem } from "effect"
 import * as Assert from "node:assert/strict"
+import { globSync } from "node:fs"
 import * as Path from "node:path"
 import { release } from "../../scripts/release/packages.ts"
 import { fromTool } from "../../scripts/tools/fromTool.ts"
@@ -28,10 +29,10 @@ export const step = <A, E, R>(title: string, effect: Effect.Effect<A, E, R>) =>
 export const write = (folder: string, name: string, text: string) =>
   FileSystem.FileSystem.use((fs) => fs.writeFileString(Path.join(folder, name), text))
 
-/** The folder of a user's project, which has copies of tarballs, and the arguments of the command that installs them. */
+/** The folder of a user's project, which has copies of tarballs, and the arguments of the commands that install them. */
 export interface Project {
   readonly folder: string
-  readonly packages: string
+  readonly installs: ReadonlyArray<string>
 }
 
 /**
@@ -49,11 +50,11 @@ export const createProjects = Effect.fnUntraced(
     const output = yield* step(`ran ${pack.trim()}`, shell(root, pack))
     const projects = {} as Record<Name, Project>
     for (const [name, number] of Object.entries<number>(commands)) {
-      const { copy, packages } = Install.parse(output)[number - 1] ?? Assert.fail(`No command ${number} in:\n${output}`)
+      const { copy, installs } = Install.parse(output)[number - 1] ?? Assert.fail(`No command ${number} in:\n${output}`)
       const folder = Path.join(temporary, name)
       yield* fs.makeDirectory(folder)
       yield* shell(folder, copy)
-      projects[name as Name] = { folder, packages }
+      projects[name as Name] = { folder, installs }
     }
     yield* fs.remove(Path.join(root, "build/tarballs"), { recursive: true })
     return projects
@@ -69,13 +70,13 @@ export const checkRelease = Effect.fnUntraced(function*(readmes: ReadonlyArray<R
 
 /** Saves the programs of the READMEs in a project, and installs the packages with npm. */
 export const followReadmes = Effect.fnUntraced(
-  function*({ folder, packages }: Project, readmes: ReadonlyArray<Readme>) {
+  function*({ folder, installs }: Project, readmes: ReadonlyArray<Readme>) {
     for (const { programs } of readmes) {
       for (const [name, code] of programs) yield* write(folder, name, code)
     }
     const prepare = [...new Set(readmes.map((readme) => readme.prepare))].join("")
     const title = `installed the project "${Path.basename(folder)}" as the READMEs say`
-    yield* step(title, shell(folder, `${prepare}${Install.managers.npm} ${packages}`))
+    yield* step(title, shell(folder, prepare + Install.commandFor("npm", installs)))
   }
 )
 
@@ -102,10 +103,33 @@ export const checkProject = Effect.fnUntraced(function*(project: string) {
   yield* step("ran the tests of the READMEs", run(process.execPath, [vitest, "run"], { cwd: project }))
 })
 
+/** Matches the folder of a package that only tests need. */
+const testTool = /^(@effect-gossip\/testkit|@effect\/vitest|vitest|vite|rolldown|@(vitest|rolldown)\/.+)$/
+
+/**
+ * Installs a copy of a project as the Dockerfile in `docs/deploying.md` does. Checks that the copy has the command
+ * `effect-gossip`, and none of the test tools that the project has.
+ */
+export const checkProductionInstall = Effect.fnUntraced(function*(project: string) {
+  const fs = yield* FileSystem.FileSystem
+  const image = yield* fs.makeTempDirectoryScoped()
+  for (const name of ["package.json", "package-lock.json", "vendor"]) {
+    yield* fs.copy(Path.join(project, name), Path.join(image, name))
+  }
+  const [install] = /(?<=^RUN )npm ci.*/m.exec(read("docs/deploying.md"))!
+  yield* shell(image, install)
+
+  const testToolsIn = (folder: string) =>
+    globSync(["[!@]*", "@*/*"], { cwd: Path.join(folder, "node_modules") }).filter((name) => testTool.test(name))
+  Assert.ok(testToolsIn(project).includes("vitest"), "The project must have Vitest, or this check proves nothing")
+  Assert.deepEqual(testToolsIn(image), [])
+  yield* shell(image, "npx --no effect-gossip keygen")
+}, (check) => step("found no test tool in a production install", Effect.scoped(check)))
+
 /** Installs the packages with pnpm, and runs a program in that project. */
-export const checkWithPnpm = Effect.fnUntraced(function*({ folder, packages }: Project, program: string) {
+export const checkWithPnpm = Effect.fnUntraced(function*({ folder, installs }: Project, program: string) {
   yield* write(folder, "package.json", JSON.stringify({ type: "module" }))
   yield* write(folder, "main.ts", program)
-  yield* step("installed the packages with pnpm", shell(folder, `${Install.managers.pnpm} ${packages}`))
+  yield* step("installed the packages with pnpm", shell(folder, Install.commandFor("pnpm", installs)))
   yield* step("ran a cluster in that project", Command.checkDev(folder, "main.ts"))
 })

@@ -7,6 +7,7 @@ import * as Path from "node:path"
 import type { Manager } from "../../../tests/consumer/install.ts"
 import { parseReadme } from "../../../tests/consumer/readmes.ts"
 import {
+  checkProductionInstall,
   checkProject,
   checkRelease,
   checkWithPnpm,
@@ -37,12 +38,13 @@ Lease.layer().pipe(Layer.provide(LeaseNode.layer({ cluster: "shop" })), Layer.la
 const program = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
   yield* Console.log("This takes about three minutes.")
-  const projects = yield* createProjects(readmes, { all: 3, "all-pnpm": 3, "promises-npm": 4, "promises-pnpm": 4 })
+  const projects = yield* createProjects(readmes, { all: 2, "all-pnpm": 2, "promises-npm": 3, "promises-pnpm": 3 })
   yield* checkRelease(readmes)
   const addOns = Path.join(root, "add-ons")
   yield* step("compiled the samples of the guides against the built typings", Typings.checkSamples(addOns))
   yield* followReadmes(projects.all, [...setUp, ...readmes])
   yield* checkProject(projects.all.folder)
+  yield* checkProductionInstall(projects.all.folder)
   // `promises` has a command of the same name, which only its own projects may get
   const command = yield* fs.realPath(Path.join(projects.all.folder, "node_modules/.bin/effect-gossip"))
   Assert.match(command, /@effect-gossip\/cli\//)
@@ -50,11 +52,11 @@ const program = Effect.gen(function*() {
 
   const postgres = yield* Postgres.start
   const checkPromises = Effect.fnUntraced(function*(manager: Manager) {
-    const { folder, packages } = projects[`promises-${manager}`]
+    const { folder, installs: [tarball] } = projects[`promises-${manager}`]
     const databaseUrl = yield* postgres.create(manager)
     yield* step(
       `installed only @effect-gossip/promises with ${manager}, and used it beside Effect 3`,
-      Promises.check({ project: folder, tarball: packages, manager, databaseUrl })
+      Promises.check({ project: folder, tarball: tarball!, manager, databaseUrl })
     )
   })
   yield* Effect.all([checkPromises("npm"), checkPromises("pnpm")], { concurrency: 2 })
