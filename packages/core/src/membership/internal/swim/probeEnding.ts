@@ -14,6 +14,9 @@
  *
  * "Answer" and "no answer" are reports to the rest of the protocol, where they can decide a running suspicion. A member
  * is _unreachable_ if it runs, but never answers this node, for example because it advertises a wrong address.
+ *
+ * Only a periodic probe reaches this table if its target is dead or has left. `probing.ts` discards the other kinds in
+ * that case, even after an ack over a stream.
  */
 
 /**

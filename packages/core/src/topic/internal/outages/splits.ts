@@ -19,6 +19,9 @@
  * | a new member appears, and may have replaced it | `Split`             | `Replaced` | ends        |
  * | it answers again, or has left                  | `Split`, `Replaced` | removed    | ends        |
  * | it answers again, or has left                  | `Lost`              | removed    |             |
+ *
+ * The members of a split return one after the other. So the listener does not hear of an end that closely follows the
+ * last one (see `onReturn` and `onNewMember`).
  */
 import { maxCatchUpTime } from "../../../broadcast/upperLayer.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
