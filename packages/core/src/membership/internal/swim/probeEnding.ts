@@ -35,7 +35,7 @@ export type ProbeKind = "Periodic" | "Check" | "OnDemand"
  */
 export type Answer = "None" | "Refused" | "AckByStream" | "AckByDatagram"
 
-/** What the node knows when the time of a probe is up. */
+/** The facts that the node knows when the time of a probe is up. */
 export interface Evidence {
   readonly kind: ProbeKind
   readonly answer: Exclude<Answer, "AckByDatagram">

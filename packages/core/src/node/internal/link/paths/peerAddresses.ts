@@ -1,5 +1,6 @@
 /**
- * What a node knows about the addresses of each peer. This table does no I/O, and only `detours.ts` reports events to it.
+ * Records the addresses at which the node reaches and hears each peer. This table does no I/O, and only `detours.ts`
+ * reports events to it.
  *
  * Protocols know a peer by the address that it advertises, such as 10.0.0.5:7946. If the peer is behind NAT, or has
  * several network interfaces, its datagrams come from another source, such as 192.0.2.1:4000. Each advertised address
