@@ -5,7 +5,7 @@ import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { TestClock } from "effect/testing"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
-import { EntityStore, EntityStoreError } from "../../../../src/EntityStore.ts"
+import { EntityStore, EntityStoreError, type Write } from "../../../../src/EntityStore.ts"
 import * as EntityTest from "../../../../src/EntityTest.ts"
 import { put, writeOf } from "../../../support/entityStoreSuite.ts"
 import { advance, settle } from "../alone.ts"
@@ -82,6 +82,25 @@ describe("states", () => {
     yield* call("a", "set", "x")
     const read = Effect.all([Stream.runHead(reader.states("a")), Stream.runHead(reader.follow("a")), reader.list()])
     assert.isTrue(Exit.isSuccess(yield* Fiber.await(Effect.runFork(read))))
+  })
+})
+
+describe("follow", () => {
+  test("does not repeat the events for ever that the database has lost", function*() {
+    const store = yield* EntityStore
+    const { write } = store
+    yield* call("a", "add", "stored")
+    const seen = yield* collect(Stream.take(Boxes.follow("a"), 100))
+    Object.assign(store, { write: (writes: ReadonlyArray<Write>) => Effect.succeed(writes.map(({ key }) => key)) })
+    yield* call("a", "add", "lost")
+    Object.assign(store, { write })
+
+    yield* EntityTest.restart
+    yield* advance(5)
+
+    assert.include(seen.map(({ _tag }) => _tag), "Gap")
+    assert.deepInclude(seen.at(-1), { _tag: "State", state: ["stored"] })
+    assert.isBelow(seen.length, 10)
   })
 })
 
