@@ -105,13 +105,14 @@ const describe = (name: string, value: string | undefined): string => {
   return isSecret ? `The value comes from ${name}` : `${name} is ${shorten(describeValue(value))}`
 }
 
-type ReadError = GossipError<InvalidOption> | Config.ConfigError
-
 /** Like {@link read}. `optionOf` returns the name of the option that a key of the `Config` stands for. */
-const readOptions = <A>(config: Config.Config<A>, optionOf: (key: string) => string): Effect.Effect<A, ReadError> =>
+const readOptions = <A>(
+  config: Config.Config<A>,
+  optionOf: (key: string) => string
+): Effect.Effect<A, GossipError<InvalidOption> | Config.ConfigError> =>
   Effect.catch(
     Effect.flatMap(provider, (provider) => config.parse(ConfigProvider.constantCase(provider))),
-    Effect.fnUntraced(function*(error): Effect.fn.Return<never, ReadError> {
+    Effect.fnUntraced(function*(error): Effect.fn.Return<never, GossipError<InvalidOption> | Config.ConfigError> {
       if (error.cause._tag !== "SchemaError") return yield* Effect.fail(error)
       const { expected, keys: [key = ""] } = describeIssue(error.cause.issue)
       const name = String.configCase(key.toString())
@@ -124,14 +125,15 @@ const readOptions = <A>(config: Config.Config<A>, optionOf: (key: string) => str
  * Reads a `Config` from variables. The key `joinTimeout` stands for the variable `JOIN_TIMEOUT`. Fails with
  * `InvalidOption` if a value is invalid or missing, and with `ConfigError` if the provider cannot be read.
  */
-export const read = <A>(config: Config.Config<A>): Effect.Effect<A, ReadError> => readOptions(config, (key) => key)
+export const read = <A>(config: Config.Config<A>): Effect.Effect<A, GossipError<InvalidOption> | Config.ConfigError> =>
+  readOptions(config, (key) => key)
 
 /** Completes the given options. Each option in `fields` that is undefined is read from its variable. */
 export const complete = <O extends object>(
   fields: Record<string, Schema.ConstraintCodec<unknown, unknown>>,
   options: O,
   group?: string
-): Effect.Effect<O, ReadError> => {
+): Effect.Effect<O, GossipError<InvalidOption> | Config.ConfigError> => {
   const missing = Record.filter(fields, (_, option) => options[option as keyof O] === undefined)
   const variableOf = (option: string) => nameOf(option, group)
   const optionOf = (variable: string) => Object.keys(missing).find((each) => variableOf(each) === variable) ?? variable
