@@ -107,7 +107,7 @@ const network = Effect.fnUntraced(function*(application: Application) {
 
 /** The firewall of `c` denies outgoing UDP, first while `c` runs, and then from its start. */
 const firewall = Effect.fnUntraced(function*(application: Application) {
-  const { assertLog, cluster, expect, machine, restart } = yield* threeMachines(application, 6)
+  const { assertLog, cluster, expect, machine, restart } = yield* threeMachines(application, 7)
   yield* machine.refuse("meta l4proto udp")
   yield* expect("a host that begins to refuse datagrams", "BlockedUdp", /UDP/)
   yield* restart()
