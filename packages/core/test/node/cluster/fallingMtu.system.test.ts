@@ -1,0 +1,47 @@
+import { Status } from "@effect-gossip/core/node/Status"
+import * as Topic from "@effect-gossip/core/topic/Topic"
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+
+class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
+
+/** For two minutes, the network drops datagrams above `mtu` bytes, and n0 publishes messages of `size` bytes. */
+type Phase = { readonly mtu: number; readonly size: number }
+
+describe("a node on a path whose largest datagram shrinks", () => {
+  it.each<[string, ReadonlyArray<Phase>]>([
+    ["far below a size that has arrived", [
+      { mtu: 1500, size: 1000 },
+      { mtu: 600, size: 1200 },
+      { mtu: 600, size: 800 }
+    ]],
+    ["just below that size", [{ mtu: 1500, size: 1200 }, { mtu: 1252, size: 1270 }, { mtu: 1252, size: 1200 }]],
+    ["twice", [{ mtu: 1200, size: 1300 }, { mtu: 600, size: 700 }]]
+  ])("delivers all messages after the limit has fallen %s", (_title, phases) => {
+    Simulation.runUnsafe(
+      { nodes: 2, layer: News.layer },
+      Effect.fnUntraced(function*(sim) {
+        let received = 0
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+        yield* sim.on("n1", News.use((news) => news.listen({ onMessage: () => Effect.sync(() => received++) })))
+        for (const { mtu, size } of phases) {
+          yield* sim.heal
+          yield* sim.inject(Fault.link(["n0"], { mtu }))
+          for (let count = 0; count < 60; count++) {
+            yield* sim.on("n0", News.use((news) => news.publish("x".repeat(size))))
+            yield* sim.advance("2 seconds")
+          }
+        }
+        assert.strictEqual(received, 60 * phases.length)
+
+        const { problems } = yield* sim.on("n0", Status.use((status) => status.get))
+        const { message } = problems.find(({ kind }) => kind === "SmallDatagrams")!
+        const reportedLimit = Number(/more than (\d+) bytes/.exec(message)![1])
+        assert.isAtMost(reportedLimit, phases.at(-1)!.mtu)
+      })
+    )
+  })
+})
