@@ -45,6 +45,14 @@ export class Mailbox {
     return this.#mail.size > 0
   }
 
+  /** Returns whether all waiting inputs, apart from commands, meet a condition. */
+  every(condition: (mail: Mail) => boolean): boolean {
+    for (let index = 0; index < this.#mail.size; index++) {
+      if (!condition(this.#mail.at(index)!)) return false
+    }
+    return true
+  }
+
   get peak(): number {
     return this.#mail.peak
   }
