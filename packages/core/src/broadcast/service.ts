@@ -123,7 +123,7 @@ export const make = Effect.fnUntraced(
       cipher: Option.getOrUndefined(yield* Effect.serviceOption(Cipher)),
       pacing: yield* Pacing,
       skipsOlderRumors: true,
-      hasJoined: lifecycle.hasJoined,
+      isJoining: lifecycle.isJoining,
       isLeaving: lifecycle.isLeaving,
       onRumor: deliver,
       onStrategy: strategyMetrics(node, () => machine().reports())

@@ -15,7 +15,7 @@
  *
  * const Counts = Layer.effectDiscard(Effect.gen(function*() {
  *   const lifecycle = yield* Lifecycle.Lifecycle
- *   yield* Effect.forkScoped(Effect.andThen(lifecycle.joined, () => fetchFrom(lifecycle.source())))
+ *   yield* Effect.forkScoped(Effect.andThen(lifecycle.joined, () => fetchFrom(lifecycle.introducer())))
  *   yield* lifecycle.addHandoff(handoff)
  *   // this layer closes before the node leaves
  *   yield* Effect.addFinalizer(() => lifecycle.runHandoff(handoff))
@@ -129,11 +129,14 @@ export class Lifecycle extends Context.Service<Lifecycle, {
    */
   readonly joined: Effect.Effect<void>
 
-  /** Returns whether `joined` has completed. */
-  readonly hasJoined: () => boolean
+  /** Returns true until `joined` completes. */
+  readonly isJoining: () => boolean
 
-  /** Returns the name of the ready member that has accepted this node. Ask this member for data first. */
-  readonly source: () => string | undefined
+  /**
+   * Returns the name of the _introducer_, which is the ready member that has accepted the join of this node. Ask this
+   * member for data first. A node has no introducer if it has gone on without a ready member.
+   */
+  readonly introducer: () => string | undefined
 
   /** The nodes that prove that the cluster already runs, and so has data. */
   readonly readyNodes: ReadyNodes

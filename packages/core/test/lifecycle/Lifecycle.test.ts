@@ -51,7 +51,7 @@ describe("Lifecycle", () => {
 
   it("joins although a listener throws", () => {
     const layer = Layer.effectDiscard(
-      Lifecycle.Lifecycle.use(({ hasJoined, onRefusal }) => onRefusal(() => hasJoined() && throws()))
+      Lifecycle.Lifecycle.use(({ isJoining, onRefusal }) => onRefusal(() => !isJoining() && throws()))
     )
     Simulation.runUnsafe(
       { nodes: 2, allowDefects: true, layer: (_, index) => index === 1 ? layer : Layer.empty },
@@ -149,13 +149,13 @@ describe("Lifecycle", () => {
       Effect.gen(function*() {
         yield* sim.advance("10 seconds")
         const accepted = yield* sim.on("n1", Lifecycle.Lifecycle)
-        assert.deepStrictEqual([accepted.hasJoined(), accepted.source()], [true, "n0"])
+        assert.deepStrictEqual([accepted.isJoining(), accepted.introducer()], [false, "n0"])
 
         const refused = yield* sim.on("n2", Lifecycle.Lifecycle)
         const problems: Array<string | undefined> = []
         yield* Effect.scoped(refused.onRefusal((problem) => problems.push(problem)))
         yield* sim.advance("10 seconds")
-        assert.isFalse(refused.hasJoined())
+        assert.isTrue(refused.isJoining())
         // a late listener gets the current cause, and nothing after its scope has closed
         assert.lengthOf(problems, 1)
         assert.include(problems[0], "refuses this node")

@@ -89,7 +89,7 @@ const collectClaims = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>
 /** Runs one check. Returns the reason why this node must not become active, or `undefined` if there is none. */
 const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   const node = yield* LocalNode
-  const hadJoined = (yield* Lifecycle).hasJoined()
+  const hadJoined = !(yield* Lifecycle).isJoining()
   const { answers, hadMembers, hasActive } = yield* collectClaims(rivals.known)
   const mustAnswer = (address: Address) => !hasActive && node.members.hasAddress(address)
   const obstacle = rivals.evaluate(answers, mustAnswer)

@@ -6,9 +6,9 @@ import * as Effect from "effect/Effect"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { type Attached, LocalNode } from "../../node/LocalNode.ts"
-import { watchProgress } from "../../replication/firstSync.ts"
-import { sourceGrace } from "../../replication/firstSyncDecision.ts"
-import type { SyncGate } from "../../replication/syncGate.ts"
+import { sourceGrace } from "../../replication/firstSync/decision.ts"
+import { watchProgress } from "../../replication/firstSync/firstSync.ts"
+import type { SyncGate } from "../../replication/firstSync/syncGate.ts"
 import type { List } from "./list.ts"
 import type { PresenceMachine } from "./machine.ts"
 import type { PresenceTable } from "./table.ts"
@@ -22,7 +22,7 @@ export const syncPresence = Effect.fnUntraced(
   ) {
     const node = yield* LocalNode
     const membership = yield* Membership
-    const source = (yield* Lifecycle).source()
+    const introducer = (yield* Lifecycle).introducer()
     const lists = [...table.lists.values()]
     const missing = () => lists.filter((list) => !list.isLoaded && table.lists.get(list.owner) === list)
     const hasProgressed = (millis: number) => machine().pulls.hasProgressed(millis)
@@ -38,11 +38,11 @@ export const syncPresence = Effect.fnUntraced(
      * is worth it in two cases:
      *
      * - The loading of some list has made progress in the last minute (`sourceGrace`).
-     * - The list's owner is alive, and is the member that has accepted this node into the cluster (`source`).
+     * - The list's owner is alive, and is the member that has accepted this node into the cluster (`introducer`).
      */
     const isExpected = ({ isUnavailable, owner }: List) =>
       !isUnavailable &&
-      (hasProgressed(sourceGrace) || (owner === source && membership.getUnsafe(owner)?.status === "Alive"))
+      (hasProgressed(sourceGrace) || (owner === introducer && membership.getUnsafe(owner)?.status === "Alive"))
     const giveUp = Effect.gen(function*() {
       yield* Effect.sleep(sourceGrace)
       while (missing().some(isExpected)) yield* Effect.sleep("1 second")

@@ -7,7 +7,7 @@
  *   rumor with new writes           ->                                           collection/writeBatch.ts
  *   ReplicaSummary, each interval   ->                                           antiEntropy/antiEntropy.ts
  *                                  <->   a session, if the summary differs       antiEntropy/session.ts
- *   ReplicaStateQuery               ->                                           sync/copyStates.ts
+ *   ReplicaStateQuery               ->                                           ../firstSync/copyStates.ts
  *                                  <-    ReplicaStateReply
  *   StabilityRequest                ->                                           stability/stability.ts
  *                                  <-    StabilityResponse
@@ -20,6 +20,8 @@
 import type { Address } from "../../Address.ts"
 import { fnv1a } from "../../internal/hash.ts"
 import type { Machine, MemberChange, Protocol, ProtocolContext, Sender, Timer } from "../../node/Protocol.ts"
+import { CopyStates } from "../firstSync/copyStates.ts"
+import { Exchanges } from "../firstSync/exchanges.ts"
 import { AntiEntropy } from "./antiEntropy/antiEntropy.ts"
 import { Responder, type SessionMessage } from "./antiEntropy/responder.ts"
 import { atMillis, later, type Time } from "./clock/timestamp.ts"
@@ -31,8 +33,6 @@ import type { Member, Members } from "./members.ts"
 import { Message } from "./messages.ts"
 import type { OpenOptions, OpenResult } from "./model.ts"
 import { receiveStability } from "./stability/stability.ts"
-import { CopyStates } from "./sync/copyStates.ts"
-import { Exchanges } from "./sync/exchanges.ts"
 
 /**
  * If a node's clock is behind, the node corrects the times of its writes, but only if it notices the error within this

@@ -85,7 +85,7 @@ export const defaultLimits: CollectionLimits = {
 
 /**
  * The state of a node's copy of a collection: whether it is absent, syncing or synced, and a digest of its entries.
- * Members ask each other for this state (`sync/copyStates.ts`).
+ * Members ask each other for this state (`../firstSync/copyStates.ts`).
  */
 export type CopyState = typeof CopyStateSchema.Type & {
   /** In the state of a peer's copy: whether this node's copy had the same digest when the peer's answer arrived. */

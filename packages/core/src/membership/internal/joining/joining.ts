@@ -37,7 +37,7 @@ interface Attempt {
   readonly onJoined: OnJoined | undefined
   /** Number of seeds that have neither answered nor failed. */
   open: number
-  hasJoined: boolean
+  hasSucceeded: boolean
   readonly failures: Array<SeedFailure>
 }
 
@@ -157,7 +157,7 @@ export class Joining {
   join(seeds: ReadonlyArray<Address>, onJoined: OnJoined | undefined): void {
     const others = seeds.filter((seed) => seed !== this.#state.context.address)
     if (others.length === 0) return onJoined?.([])
-    const attempt: Attempt = { onJoined, open: others.length, hasJoined: false, failures: [] }
+    const attempt: Attempt = { onJoined, open: others.length, hasSucceeded: false, failures: [] }
     for (const seed of others) {
       const query: SeedQuery = { seed, attempt, rest: [seed], open: 0, problem: undefined, isAnswered: false }
       if (isNumeric(seed)) this.#contactNext(query)
@@ -264,8 +264,8 @@ export class Joining {
     query.isAnswered = true
     const { attempt } = query
     attempt.open--
-    if (attempt.hasJoined) return
-    attempt.hasJoined = true
+    if (attempt.hasSucceeded) return
+    attempt.hasSucceeded = true
     this.#retryDelay = firstRetry
     const { clusterSize, context } = this.#state
     // Log nothing if the seed has brought no new member. For example, a leaving node asks its seeds for a member that
@@ -286,7 +286,7 @@ export class Joining {
       if (this.#seeds.all.includes(seed) && !this.#failedSeeds.has(seed)) this.#failedSeeds.set(seed, this.#state.now)
     }
     attempt.open--
-    if (attempt.open > 0 || attempt.hasJoined) return
+    if (attempt.open > 0 || attempt.hasSucceeded) return
     const { failures, onJoined } = attempt
     if (onJoined !== undefined) return onJoined(failures)
     if (failures.length > 0 && this.#state.clusterSize === 1) this.#retryLater(failures)

@@ -5,7 +5,7 @@ import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import { decode, requiredDuration } from "../../../internal/optionSchema.ts"
 import { fail, NotStable } from "../../errors.ts"
-import type { End } from "../../syncGate.ts"
+import type { End } from "../../firstSync/syncGate.ts"
 import type { Progress } from "../model.ts"
 
 const Options = Schema.Struct({ timeout: requiredDuration({ minimum: 0, maximum: "7 days" }) })

@@ -2,9 +2,9 @@
  * The decisions of a first sync: whom the node asks, and what it does with the answers of a round. All functions are
  * pure. `firstSync.ts` does the I/O, and defines the terms _source_, _seed_ and _ready node_.
  */
-import type { ReadyNodes } from "../lifecycle/Lifecycle.ts"
-import type { Member } from "../membership/Membership.ts"
-import type { Peer } from "../node/Protocol.ts"
+import type { ReadyNodes } from "../../lifecycle/Lifecycle.ts"
+import type { Member } from "../../membership/Membership.ts"
+import type { Peer } from "../../node/Protocol.ts"
 import type { Report } from "./copies.ts"
 
 // All times are in milliseconds.

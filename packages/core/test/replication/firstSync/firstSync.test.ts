@@ -3,9 +3,19 @@ import { Transport } from "@effect-gossip/core/transport/Transport"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"
-import * as Interceptor from "../../../testkit/src/internal/interceptor.ts"
-import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../membership/cluster/deploys.ts"
-import { breakProtocol } from "./breaking.ts"
+import * as Interceptor from "../../../../testkit/src/internal/interceptor.ts"
+import {
+  Carts,
+  fill,
+  isReady,
+  keyOf,
+  missing,
+  protocols,
+  run,
+  schemas,
+  size
+} from "../../membership/cluster/deploys.ts"
+import { breakProtocol } from "../breaking.ts"
 
 class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}
 

@@ -5,11 +5,11 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
-import { type Ended, fail, type GaveUp, type GossipError } from "../internal/errors.ts"
-import { Lifecycle } from "../lifecycle/Lifecycle.ts"
-import { LocalNode } from "../node/LocalNode.ts"
-import { type Condition, Readiness } from "../node/Readiness.ts"
-import { CollectionClosed, NotSynced, ReplicationError, type SyncError } from "./errors.ts"
+import { type Ended, fail, type GaveUp, type GossipError } from "../../internal/errors.ts"
+import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
+import { type Condition, Readiness } from "../../node/Readiness.ts"
+import { CollectionClosed, NotSynced, ReplicationError, type SyncError } from "../errors.ts"
 
 /** The errors after which a collection no longer works. */
 export type End = ReplicationError<CollectionClosed> | GossipError<Ended>

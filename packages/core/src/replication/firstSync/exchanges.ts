@@ -1,13 +1,13 @@
 /**
  * Runs the *exchanges* of a first sync, which loads a newly opened collection, and of a handoff, which gives a closing
  * collection's data to another member. An exchange is a session in which two nodes reconcile a collection
- * (`../antiEntropy/session.ts`), and which is repeated if necessary. Unlike a session of anti-entropy, an exchange is
+ * (`../internal/antiEntropy/session.ts`), and which is repeated if necessary. Unlike a session of anti-entropy, an exchange is
  * never skipped, and it reports whether it was complete.
  */
-import type { Peer } from "../../../node/Protocol.ts"
-import { Session } from "../antiEntropy/session.ts"
-import type { CollectionState } from "../collection/collectionState.ts"
-import type { ReplicaContext } from "../context.ts"
+import type { Peer } from "../../node/Protocol.ts"
+import { Session } from "../internal/antiEntropy/session.ts"
+import type { CollectionState } from "../internal/collection/collectionState.ts"
+import type { ReplicaContext } from "../internal/context.ts"
 
 /**
  * The purpose of an exchange:

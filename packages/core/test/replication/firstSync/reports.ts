@@ -1,7 +1,7 @@
 /** Members and their answers, for the tests of the first sync that need no simulator. */
-import type { Address } from "../../src/Address.ts"
-import type { Peer } from "../../src/node/Protocol.ts"
-import type { Report } from "../../src/replication/copies.ts"
+import type { Address } from "../../../src/Address.ts"
+import type { Peer } from "../../../src/node/Protocol.ts"
+import type { Report } from "../../../src/replication/firstSync/copies.ts"
 
 export const peer = (id: string): Peer => ({ id, address: `${id}:7946` as Address })
 

@@ -9,14 +9,14 @@
  *
  * The node has at most one open request for each member. Questions that arise in the meantime share the next request.
  */
-import { Writer } from "../../../internal/bytes.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
-import type { Peer, ProtocolContext } from "../../../node/Protocol.ts"
-import { summaryOf } from "../antiEntropy/antiEntropy.ts"
-import type { CollectionState } from "../collection/collectionState.ts"
-import { packTime } from "../collection/encoding.ts"
-import { maxCopies, type Message, type ReplicaStatesRequest } from "../messages.ts"
-import type { CopyState } from "../model.ts"
+import { Writer } from "../../internal/bytes.ts"
+import { RecentMap } from "../../internal/recentMap.ts"
+import type { Peer, ProtocolContext } from "../../node/Protocol.ts"
+import { summaryOf } from "../internal/antiEntropy/antiEntropy.ts"
+import type { CollectionState } from "../internal/collection/collectionState.ts"
+import { packTime } from "../internal/collection/encoding.ts"
+import { maxCopies, type Message, type ReplicaStatesRequest } from "../internal/messages.ts"
+import type { CopyState } from "../internal/model.ts"
 
 interface Question {
   readonly name: string

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "vitest"
-import type { Member } from "../../src/membership/Membership.ts"
-import type { Peer } from "../../src/node/Protocol.ts"
+import type { Member } from "../../../src/membership/Membership.ts"
+import type { Peer } from "../../../src/node/Protocol.ts"
 import {
   type Action,
   decide,
@@ -10,7 +10,7 @@ import {
   secondSources,
   sourceGrace,
   sourcesAfter
-} from "../../src/replication/firstSyncDecision.ts"
+} from "../../../src/replication/firstSync/decision.ts"
 import { type Answers, peer, reportsOf } from "./reports.ts"
 
 const now = 1_000_000

@@ -3,13 +3,13 @@
  * cluster. The handoff uses them to give this node's data to another member before the node leaves.
  */
 import * as Effect from "effect/Effect"
-import { within } from "../internal/timeLimits.ts"
-import type { Handoff, HandoffStatus } from "../lifecycle/Lifecycle.ts"
-import type { Attached } from "../node/LocalNode.ts"
-import type { Peer } from "../node/Protocol.ts"
-import type { ReplicaMachine } from "./internal/machine.ts"
-import type { CopyState } from "./internal/model.ts"
-import type { Purpose } from "./internal/sync/exchanges.ts"
+import { within } from "../../internal/timeLimits.ts"
+import type { Handoff, HandoffStatus } from "../../lifecycle/Lifecycle.ts"
+import type { Attached } from "../../node/LocalNode.ts"
+import type { Peer } from "../../node/Protocol.ts"
+import type { ReplicaMachine } from "../internal/machine.ts"
+import type { CopyState } from "../internal/model.ts"
+import type { Purpose } from "./exchanges.ts"
 
 /** A member's answer to the question about the state of its copy. */
 export interface Report {

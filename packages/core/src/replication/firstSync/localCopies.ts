@@ -6,17 +6,17 @@
  * also provides the state of each copy, for which other members ask during their own first sync and handoff.
  */
 import * as Effect from "effect/Effect"
-import { RecentMap } from "../../../internal/recentMap.ts"
-import { within } from "../../../internal/timeLimits.ts"
-import { Lifecycle } from "../../../lifecycle/Lifecycle.ts"
-import { Membership } from "../../../membership/Membership.ts"
-import { type Attached, LocalNode } from "../../../node/LocalNode.ts"
-import { makeCopies } from "../../copies.ts"
-import { firstSync } from "../../firstSync.ts"
-import { gateMaker, type SyncGate } from "../../syncGate.ts"
-import type { CollectionHandle } from "../collection/collectionHandle.ts"
-import type { ReplicaMachine } from "../machine.ts"
-import type { CopyState } from "../model.ts"
+import { RecentMap } from "../../internal/recentMap.ts"
+import { within } from "../../internal/timeLimits.ts"
+import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import { Membership } from "../../membership/Membership.ts"
+import { type Attached, LocalNode } from "../../node/LocalNode.ts"
+import type { CollectionHandle } from "../internal/collection/collectionHandle.ts"
+import type { ReplicaMachine } from "../internal/machine.ts"
+import type { CopyState } from "../internal/model.ts"
+import { makeCopies } from "./copies.ts"
+import { firstSync } from "./firstSync.ts"
+import { gateMaker, type SyncGate } from "./syncGate.ts"
 
 /** Maximum number of closed collections whose names the node remembers. */
 const maxClosed = 4096

@@ -3,9 +3,9 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { constFalse, constTrue, constVoid } from "effect/Function"
 import { TestClock } from "effect/testing"
-import type { Member } from "../../src/membership/Membership.ts"
-import type { Peer } from "../../src/node/Protocol.ts"
-import { firstSync, type Parts } from "../../src/replication/firstSync.ts"
+import type { Member } from "../../../src/membership/Membership.ts"
+import type { Peer } from "../../../src/node/Protocol.ts"
+import { firstSync, type Parts } from "../../../src/replication/firstSync/firstSync.ts"
 import { type Answers, peer, states } from "./reports.ts"
 
 /** The members of a cluster, as a starting node sees them. A test changes the fields while the first sync runs. */
@@ -56,9 +56,9 @@ class Cluster {
       node: { members, warn: constVoid },
       gate: { stall: constVoid, isFailing: constFalse },
       lifecycle: {
-        hasJoined: constFalse,
+        isJoining: constTrue,
         joined: Effect.void,
-        source: () => this.seed,
+        introducer: () => this.seed,
         readyNodes: { mayRun: false, includes: constFalse }
       },
       membership: {

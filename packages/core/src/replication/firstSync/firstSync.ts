@@ -5,7 +5,7 @@
  * this node                      member
  *   state of your copy?     ->
  *                           <-   Absent, Syncing or Synced, with a digest of the entries
- *   exchange of entries    <->   see `internal/sync/exchanges.ts`
+ *   exchange of entries    <->   see `exchanges.ts`
  * ```
  *
  * The node asks the members in rounds, until one of two cases applies:
@@ -20,21 +20,21 @@
  * finished starting and still run. If such nodes exist, the second case applies only after at least one of them has
  * answered.
  *
- * The *seed* is the ready member that has accepted the join of this node (`lifecycle.source()`).
+ * The *seed* is the ready member that has accepted the join of this node (`lifecycle.introducer()`).
  *
- * `firstSyncDecision.ts` has the rules that decide after each round. This file asks the members, and transfers the data.
+ * `decision.ts` has the rules that decide after each round. This file asks the members, and transfers the data.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Semaphore from "effect/Semaphore"
-import { askInWaves, hedgeDelay, shuffled } from "../internal/hedgedRequests.ts"
-import { monotonicMillis } from "../internal/monotonicTime.ts"
-import { within } from "../internal/timeLimits.ts"
-import type { Lifecycle } from "../lifecycle/Lifecycle.ts"
-import type { Membership } from "../membership/Membership.ts"
-import type { LocalNode } from "../node/LocalNode.ts"
-import type { Peer } from "../node/Protocol.ts"
+import { askInWaves, hedgeDelay, shuffled } from "../../internal/hedgedRequests.ts"
+import { monotonicMillis } from "../../internal/monotonicTime.ts"
+import { within } from "../../internal/timeLimits.ts"
+import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import type { Membership } from "../../membership/Membership.ts"
+import type { LocalNode } from "../../node/LocalNode.ts"
+import type { Peer } from "../../node/Protocol.ts"
 import type { Copies, Report } from "./copies.ts"
 import {
   decide,
@@ -49,7 +49,7 @@ import {
   secondSources,
   sourcesAfter,
   type Starts
-} from "./firstSyncDecision.ts"
+} from "./decision.ts"
 import type { SyncGate } from "./syncGate.ts"
 
 /** Reads fail after this many seconds without progress. */
@@ -76,7 +76,7 @@ export interface Parts {
 
 /** Runs until the collection is synced. */
 export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
-  const isStarting = !parts.lifecycle.hasJoined()
+  const isStarting = parts.lifecycle.isJoining()
   yield* parts.lifecycle.joined
   // A node that runs without `Gossip.provideNode` can become ready before it opens its collections. A ready node stops
   // refreshing its list of ready nodes, so the list may be outdated. Read it again.
@@ -84,7 +84,7 @@ export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
   // This shortcut only saves time: a round without members would come to the same result.
   if (parts.node.members.size === 0 && !parts.lifecycle.readyNodes.mayRun) return
   // A collection that opens long after the join does not expect the seed to have its data, and so does not wait for it.
-  const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.lifecycle.source() : undefined)
+  const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.lifecycle.introducer() : undefined)
   yield* Effect.raceFirst(search.run, watchProgress(parts, parts.copies.hasProgressed, search.obstacle))
 }, Effect.scoped)
 
@@ -126,7 +126,7 @@ class Search {
   }
 
   readonly run = Effect.gen({ self: this }, function*() {
-    const { readyNodes, source: seed } = this.#parts.lifecycle
+    const { readyNodes, introducer: seed } = this.#parts.lifecycle
     const startedAt = this.#now()
     for (let number = 0;; number++) {
       const reports = yield* this.#ask()
@@ -224,7 +224,7 @@ class Search {
     return Effect.gen({ self: this }, function*() {
       const { copies, node, lifecycle } = this.#parts
       const peers = yield* shuffled(node.members)
-      const { hasProbableSource, ordered } = orderToAsk(peers, lifecycle.source(), this.#knowledge())
+      const { hasProbableSource, ordered } = orderToAsk(peers, lifecycle.introducer(), this.#knowledge())
       const first = hasProbableSource ? ordered.slice(0, 1 + maxStandIns) : []
       const isDecisive = (report: Report) => report.peer === first[0] || this.#isPromising(report)
       const reports = [...yield* askInWaves(first, copies.ask, isDecisive, sourceHedgeDelay)]
@@ -243,7 +243,7 @@ class Search {
     return Effect.gen({ self: this }, function*() {
       const { copies, node, lifecycle } = this.#parts
       if (!(yield* this.#fetchNear())) return false
-      if (source.id !== lifecycle.source()) return yield* this.#fetch(source)
+      if (source.id !== lifecycle.introducer()) return yield* this.#fetch(source)
       const peers = yield* shuffled(node.members)
       const others = secondSources(source, peers, yield* this.#starts).slice(0, maxSecond)
       const reports = yield* within(secondTimeout, askInWaves(others, copies.ask, this.#isPromising))
