@@ -9,7 +9,7 @@ import type { Attached } from "../../node/LocalNode.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { ReplicaMachine } from "../internal/machine.ts"
 import type { CopyState } from "../internal/model.ts"
-import type { Purpose } from "./exchanges.ts"
+import { failed, type Purpose, type Result } from "./exchanges.ts"
 
 /** A member's answer to the question about the state of its copy. */
 export interface Report {
@@ -26,8 +26,8 @@ export interface Copies extends Pick<Handoff, "statusOf" | "transfer"> {
   readonly ask: (peer: Peer) => Effect.Effect<Report>
   /** Like `ask`, but sends datagrams. It uses a connection only if none of the datagrams gets an answer. */
   readonly askByDatagram: (peer: Peer) => Effect.Effect<Report>
-  /** Exchanges entries with a member. Returns whether the exchange was complete. */
-  readonly exchange: (peer: Peer, purpose: Purpose) => Effect.Effect<boolean>
+  /** Exchanges entries with a member. */
+  readonly exchange: (peer: Peer, purpose: Purpose) => Effect.Effect<Result>
   /** Returns whether any exchange has made progress within the last `millis` milliseconds. */
   readonly hasProgressed: (millis: number) => boolean
 }
@@ -43,7 +43,7 @@ export const makeCopies = (
   const stateAt = (peer: Peer) =>
     call<CopyState | undefined>(undefined, ({ states }, complete) => states.ask(name, peer, complete))
   const exchange = (peer: Peer, purpose: Purpose) =>
-    call<boolean>(false, ({ exchanges }, complete) => exchanges.add({ name, peer, purpose, complete }))
+    call<Result>(failed, ({ exchanges }, complete) => exchanges.add({ name, peer, purpose, complete }))
   const ask = (peer: Peer) => Effect.map(stateAt(peer), (state) => ({ peer, state }))
   return {
     ask,
@@ -58,7 +58,7 @@ export const makeCopies = (
     exchange,
     hasProgressed: (millis) => machine().exchanges.hasProgressed(millis),
     statusOf: (peer) => Effect.map(stateAt(peer), statusOf),
-    transfer: (peer) => exchange(peer, "Give")
+    transfer: (peer) => Effect.map(exchange(peer, "Give"), ({ _tag }) => _tag === "Complete")
   }
 }
 

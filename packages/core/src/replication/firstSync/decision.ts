@@ -1,11 +1,15 @@
 /**
- * The decisions of a first sync: whom the node asks, and what it does with the answers of a round. All functions are
- * pure. `firstSync.ts` does the I/O, and defines the terms _source_, _seed_ and _ready node_.
+ * The rules of a first sync: whom the node asks, what it learns from the answers, and what it does after a round. All
+ * functions are pure. `firstSync.ts` does the I/O, and defines the terms _introducer_, _source_, _heir_ and _ready node_.
+ *
+ * The rules read two kinds of facts. `Evidence` is what the first sync remembers of earlier answers and exchanges, and
+ * only the functions `after…` change it. `Situation` is what the node knows at this moment, and is never kept.
  */
 import type { ReadyNodes } from "../../lifecycle/Lifecycle.ts"
 import type { Member } from "../../membership/Membership.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { Report } from "./copies.ts"
+import type { Result } from "./exchanges.ts"
 
 // All times are in milliseconds.
 
@@ -16,14 +20,54 @@ import type { Report } from "./copies.ts"
 export const quickRounds = 5
 const patienceTime = 5000
 
-/** Time for which the node waits for a dead or suspected member that had the data. */
+/** Time for which the node waits for a source that is dead or suspected. */
 export const sourceGrace = 60_000
 
-/** The number of members that the node asks in place of the probable source, if that one is slow or missing. */
-export const maxStandIns = 2
+/** The number of members that the node asks in place of the first one, if that one is slow or missing. */
+const maxStandIns = 2
+
+/** Maximum number of members that the node asks in one step of a fetch. */
+const maxCandidates = 7
 
 /** A member that has started within this time of this node is a _newcomer_. It probably waits for the same data. */
 const joinTogether = 5000
+
+/** A member that should have the data. */
+export interface Source {
+  /** The member has accepted the join of this node, has answered `Synced`, or may have got the data from another source. */
+  readonly reason: "Introducer" | "Synced" | "Heir"
+  /** The last time at which the member was alive. */
+  readonly aliveAt: number
+}
+
+/** The results of the questions and exchanges so far. */
+export interface Evidence {
+  /** A member stays here until it answers something other than `Synced`, or leaves. */
+  readonly sources: ReadonlyMap<string, Source>
+  /** Whether the last round has found heirs. They may have got the data only after their answers in that round. */
+  readonly hasNewHeirs: boolean
+  /** The members with which an exchange has broken off. That only makes the node prefer other members. */
+  readonly failed: ReadonlySet<string>
+  /** The unsynced members whose data this node has. That is true until a source hands its data to one of them. */
+  readonly merged: ReadonlySet<string>
+  /** The member whose data this node has refused, until an exchange with that member is complete. */
+  readonly refusedFrom: string | undefined
+}
+
+/** The facts that the node knows apart from the answers. */
+export interface Situation {
+  readonly now: number
+  /** The members that are alive or suspected, in random order. */
+  readonly peers: ReadonlyArray<Peer>
+  /** The peers in this node's zone, in random order. It is empty unless the cluster has several zones. */
+  readonly nearPeers: ReadonlyArray<Peer>
+  /** Returns `Left` for a member that the node has forgotten. */
+  readonly statusOf: (id: string) => Member["status"]
+  /** The start times of this node and of its peers. */
+  readonly starts: { readonly own: number; readonly of: (peer: Peer) => number }
+  readonly introducer: string | undefined
+  readonly readyNodes: Pick<ReadyNodes, "mayRun" | "includes" | "areAmong">
+}
 
 /** The result of asking the members once. */
 export interface Round {
@@ -32,86 +76,130 @@ export interface Round {
   /** The time from the start of the first round to the end of this round. */
   readonly elapsed: number
   readonly reports: ReadonlyArray<Report>
-  /** The result of {@link isCutOff} at the end of the round. */
-  readonly isCutOff: boolean
 }
 
-/** The facts that the node knows apart from the answers of the round. */
-export interface Knowledge {
-  readonly now: number
-  readonly memberCount: number
-  /** Returns `Left` for a member that the node has forgotten. */
-  readonly statusOf: (id: string) => Member["status"]
-  /** The members that probably have the data, each with the last time at which it was alive. */
-  readonly sources: ReadonlyMap<string, number>
-  /** The members with which an exchange has failed. */
-  readonly failed: ReadonlySet<string>
-  /** The members whose data this node has, because it has merged their copies or found them equal. */
-  readonly merged: ReadonlySet<string>
-}
+export type FetchStep =
+  | { readonly _tag: "From"; readonly peer: Peer }
+  /** Ask the candidates, and fetch from the first that is synced. Skip the step if none says so quickly. */
+  | { readonly _tag: "FromAnyOf"; readonly candidates: ReadonlyArray<Peer> }
 
 export type Action =
-  /** Load the data from a synced member. If that succeeds, the collection is synced. */
-  | { readonly _tag: "Fetch"; readonly source: Peer }
+  /** Carry out the steps in their order. If all succeed, the collection is synced. Otherwise, ask the members again. */
+  | { readonly _tag: "Fetch"; readonly steps: ReadonlyArray<FetchStep> }
   /** Merge the copies of members that are not synced either. If that succeeds, decide again. */
   | { readonly _tag: "Merge"; readonly reports: ReadonlyArray<Report> }
   /** Ask the members again. */
-  | { readonly _tag: "Wait"; readonly on: "NewMember" | "SilentMember" | "ReadyNode" | "Source" }
-  /** Count as synced without a source. `missing` names an unreachable member that may have further data. */
+  | { readonly _tag: "Wait"; readonly on: "Source" | "Heir" | "NewMember" | "SilentMember" | "ReadyNode" }
+  /** Count as synced without a fetch. `missing` names an unreachable member that may have further data. */
   | { readonly _tag: "Done"; readonly missing: string | undefined }
+
+const isSynced = ({ state }: Report): boolean => state?.copy === "Synced"
 
 // -----------------------------------------------------------------------------
 // what to do after a round
 // -----------------------------------------------------------------------------
 
-/** Returns the action of the first rule that applies. */
-export const decide = (round: Round, { failed, memberCount, merged, now, sources, statusOf }: Knowledge): Action => {
+/** Returns the action of the first rule that applies. `evidence` must include the round (`afterRound`). */
+export const decide = (round: Round, evidence: Evidence, situation: Situation): Action => {
   const { reports } = round
+  const { failed, merged, refusedFrom, sources } = evidence
+  const { peers, statusOf } = situation
   const isPatient = round.number < quickRounds && round.elapsed < patienceTime
-  // A suspected member does not count as alive. This node could otherwise wait for it forever, because `ClusterBus`
-  // declares no member dead without a majority.
-  const isAlive = (id: string) => statusOf(id) === "Alive"
-  const mayReturn = (id: string) => statusOf(id) !== "Left"
+  const awaited = [...sources].filter(([id, source]) => isAwaited(id, source, situation)).map(([id]) => id)
 
-  // 1. Fetch from a synced member. If an exchange has failed with each of them, each round tries the next one.
-  const synced = reports.filter(({ state }) => state?.copy === "Synced").map(({ peer }) => peer)
-  const source = synced.find(({ id }) => !failed.has(id)) ?? synced[round.number % synced.length]
-  if (source !== undefined) return { _tag: "Fetch", source }
+  // 1. If this node has refused data of a source, no other member can stand in, because it may lack just that data.
+  if (refusedFrom !== undefined && awaited.includes(refusedFrom)) {
+    const peer = peers.find(({ id }) => id === refusedFrom)
+    if (peer === undefined) return { _tag: "Wait", on: "Source" }
+    return { _tag: "Fetch", steps: [{ _tag: "From", peer }, ...planFetch(peer, situation)] }
+  }
 
-  // 2. Merge the copies of the members that are not synced either, because each may have entries from its own store.
+  // 2. Fetch from a synced member. If an exchange has failed with each of them, each round tries the next one.
+  const synced = reports.filter(isSynced).map(({ peer }) => peer)
+  const chosen = synced.find(({ id }) => !failed.has(id)) ?? synced[round.number % synced.length]
+  if (chosen !== undefined) return { _tag: "Fetch", steps: planFetch(chosen, situation) }
+
+  // 3. Do not rely on answers that may be older than the handoff of a source.
+  if (evidence.hasNewHeirs) return { _tag: "Wait", on: "Heir" }
+
+  // 4. Merge the copies of the members that are not synced either, because each may have entries from its own store.
   const syncing = reports.filter(({ state }) => state?.copy === "Syncing")
   if (syncing.some(({ peer }) => !merged.has(peer.id))) return { _tag: "Merge", reports: syncing }
 
-  // 3. Ask the members that have joined during this round.
-  if (isPatient && memberCount > reports.length) return { _tag: "Wait", on: "NewMember" }
+  // 5. Ask the members that have joined during this round.
+  if (isPatient && peers.length > reports.length) return { _tag: "Wait", on: "NewMember" }
 
-  // 4. Wait for a live member that has not answered. If no member has answered, this node knows nothing about the data,
-  // and so waits even after its patience has ended.
+  // 6. Wait for a live member that has not answered. If no member has answered, this node knows nothing about the data,
+  // and so waits even after its patience has ended. A suspected member does not count, because `ClusterBus` declares no
+  // member dead without a majority. This node could otherwise wait forever.
   const silent = reports.filter(({ state }) => state === undefined).map(({ peer }) => peer.id)
   const areAllSilent = silent.length === reports.length
-  if (silent.some(isAlive) && (isPatient || areAllSilent)) return { _tag: "Wait", on: "SilentMember" }
+  const isAnySilentAlive = silent.some((id) => statusOf(id) === "Alive")
+  if (isAnySilentAlive && (isPatient || areAllSilent)) return { _tag: "Wait", on: "SilentMember" }
 
-  // 5. Wait while an unreachable ready node may have the data.
-  if (round.isCutOff) return { _tag: "Wait", on: "ReadyNode" }
+  // 7. Wait while an unreachable ready node may have the data.
+  if (isCutOff(reports, situation)) return { _tag: "Wait", on: "ReadyNode" }
 
-  // 6. Wait for a member that had the data, while it is alive or may soon be back.
-  for (const [id, aliveAt] of sources) {
-    if (isAlive(id) || (mayReturn(id) && now - aliveAt < sourceGrace)) return { _tag: "Wait", on: "Source" }
-  }
+  // 8. Wait for a source, while it is alive or may soon be back.
+  if (awaited.length > 0) return { _tag: "Wait", on: "Source" }
 
-  // 7. No member that this node can reach has further data.
-  return { _tag: "Done", missing: [...silent, ...sources.keys()].find(mayReturn) }
+  // 9. No member that this node can reach has further data.
+  return { _tag: "Done", missing: [...silent, ...sources.keys()].find((id) => statusOf(id) !== "Left") }
 }
 
-type ReadyList = Pick<ReadyNodes, "mayRun" | "includes" | "areAmong">
+/** Returns whether a source is alive, or was alive within `sourceGrace`. A suspected member does not count as alive. */
+const isAwaited = (id: string, { aliveAt }: Source, { now, statusOf }: Pick<Situation, "now" | "statusOf">): boolean =>
+  statusOf(id) === "Alive" || now - aliveAt < sourceGrace
+
+/** Returns the steps that load the data, if `chosen` is the synced member that the round has found. */
+const planFetch = (chosen: Peer, situation: Situation): ReadonlyArray<FetchStep> => {
+  const fromAnyOf = (candidates: ReadonlyArray<Peer>): ReadonlyArray<FetchStep> =>
+    candidates.length === 0 ? [] : [{ _tag: "FromAnyOf", candidates: candidates.slice(0, maxCandidates) }]
+
+  // a. Load the bulk of the data within this node's zone. The later steps then transfer only differences. They are still
+  // necessary, because a whole zone can lack writes.
+  const near = fromAnyOf(nearCandidates(situation))
+
+  // b. Do not rely on the introducer alone. If it has restarted, it can be synced and yet lack the data of the cluster.
+  const second = chosen.id === situation.introducer ? fromAnyOf(secondCandidates(chosen, situation)) : []
+
+  // c. Fetch from the chosen member last, so that this exchange also gives that member the entries that it lacks.
+  return [...near, ...second, { _tag: "From", peer: chosen }]
+}
+
+const isNewcomer = (peer: Peer, starts: Situation["starts"]): boolean =>
+  Math.abs(starts.of(peer) - starts.own) < joinTogether
+
+/** Orders the peers in this node's zone. Newcomers come last, and the node asks only a few of them. */
+const nearCandidates = ({ nearPeers, starts }: Situation): ReadonlyArray<Peer> => [
+  ...nearPeers.filter((peer) => !isNewcomer(peer, starts)),
+  ...nearPeers.filter((peer) => isNewcomer(peer, starts)).slice(0, maxStandIns)
+]
 
 /**
- * Selects the answers of ready nodes. The seed has said at the join that it is ready, so its answer counts too, unless
- * that answer is `Syncing`. In that case, a new process that is not ready may have taken the name of the seed.
+ * Selects the peers that may have data which the introducer lacks, in the order in which to ask them:
+ *
+ * 1. The peers that have started before the introducer.
+ * 2. The younger peers, the oldest first, because a wrong clock can make an old peer look young. Newcomers are left out,
+ *    so that nodes that join together do not all ask each other. If the result would then be empty, it contains
+ *    the oldest newcomer.
  */
-export const ofReadyNodes = (reports: ReadonlyArray<Report>, readyNodes: ReadyList, seed: string | undefined) =>
+const secondCandidates = (introducer: Peer, { peers, starts }: Situation): ReadonlyArray<Peer> => {
+  const others = peers.filter(({ id }) => id !== introducer.id)
+  const isOlder = (peer: Peer) => starts.of(peer) <= starts.of(introducer)
+  const older = others.filter(isOlder)
+  const younger = others.filter((peer) => !isOlder(peer)).sort((a, b) => starts.of(a) - starts.of(b))
+  const oldest = older[0] ?? younger[0]
+  return [...older, ...younger.filter((peer) => !isNewcomer(peer, starts) || peer === oldest)]
+}
+
+/**
+ * Selects the answers of ready nodes. The introducer has said at the join that it is ready, so its answer counts too,
+ * unless that answer is `Syncing`. In that case, a new process that is not ready may have taken the name of the introducer.
+ */
+export const ofReadyNodes = (reports: ReadonlyArray<Report>, { introducer, readyNodes }: Situation) =>
   reports.filter(({ peer, state }) =>
-    state !== undefined && (readyNodes.includes(peer) || (peer.id === seed && state.copy !== "Syncing"))
+    state !== undefined && (readyNodes.includes(peer) || (peer.id === introducer && state.copy !== "Syncing"))
   )
 
 /**
@@ -122,81 +210,131 @@ export const ofReadyNodes = (reports: ReadonlyArray<Report>, readyNodes: ReadyLi
  * - A node that is leaving or has closed the collection. It may have handed its data over to an unreachable node.
  * - A node that runs without `Gossip.provideNode` (`isPlain`). Such a node can be ready before it opens the collection.
  */
-export const isCutOff = (reports: ReadonlyArray<Report>, readyNodes: ReadyList, seed: string | undefined): boolean => {
-  if (!readyNodes.mayRun || reports.some(({ state }) => state?.copy === "Synced")) return false
-  const ready = ofReadyNodes(reports, readyNodes, seed)
+export const isCutOff = (reports: ReadonlyArray<Report>, situation: Situation): boolean => {
+  const { readyNodes } = situation
+  if (!readyNodes.mayRun || reports.some(isSynced)) return false
+  const ready = ofReadyNodes(reports, situation)
   const isConclusive = ({ state }: Report) => state?.isLeaving === false && state.isPlain !== true
   return !ready.some(isConclusive) && !readyNodes.areAmong(ready.map(({ peer }) => peer.id))
 }
 
+// -----------------------------------------------------------------------------
+// the evidence
+// -----------------------------------------------------------------------------
+
 /**
- * Returns the members that probably have the data after a round, each with the last time at which it was alive.
- *
- * A member that answers `Synced` becomes a source. A member that gives any other answer is no longer a source. A source
- * that has not answered remains a source, and its `sourceGrace` begins only when it is no longer alive.
+ * The introducer is a source until this node has been ready. A collection that opens later does not expect the
+ * introducer to have its data, because the join may be days ago.
  */
-export const sourcesAfter = (
-  reports: ReadonlyArray<Report>,
-  { now, sources, statusOf }: Pick<Knowledge, "now" | "sources" | "statusOf">
-): Map<string, number> => {
-  const result = new Map(sources)
-  for (const { peer: { id }, state } of reports) {
-    if (state?.copy === "Synced") result.set(id, now)
-    else if (state !== undefined) result.delete(id)
-    else if (result.has(id) && statusOf(id) === "Alive") result.set(id, now)
+export const beforeFirstRound = (introducer: string | undefined, hasBeenReady: boolean, now: number): Evidence => ({
+  sources: new Map(
+    introducer === undefined || hasBeenReady ? [] : [[introducer, { reason: "Introducer", aliveAt: now }]]
+  ),
+  hasNewHeirs: false,
+  failed: new Set(),
+  merged: new Set(),
+  refusedFrom: undefined
+})
+
+const withSyncedSource = (before: Evidence, { id }: Peer, now: number): Evidence => ({
+  ...before,
+  sources: new Map(before.sources).set(id, { reason: "Synced", aliveAt: now })
+})
+
+/** Adds one answer, as soon as it arrives. A synced member is a source, even if it never answers again. */
+export const afterAnswer = (before: Evidence, report: Report, now: number): Evidence =>
+  isSynced(report) ? withSyncedSource(before, report.peer, now) : before
+
+/**
+ * Adds the end of a round. A source that has left, or has answered that it is not synced, is no longer a source. If it may
+ * have handed its data over, the node does not know to whom. So each member that stays becomes a source, as an heir.
+ */
+export const afterRound = (before: Evidence, reports: ReadonlyArray<Report>, situation: Situation): Evidence => {
+  const { now, peers, statusOf } = situation
+  const answers = new Map(reports.map(({ peer, state }) => [peer.id, state]))
+  const sources = new Map<string, Source>()
+  let mayHaveHeir = false
+  for (const [id, source] of before.sources) {
+    const answer = answers.get(id)
+    if (statusOf(id) === "Left") mayHaveHeir ||= isAwaited(id, source, situation)
+    else if (answer !== undefined && answer.copy !== "Synced") mayHaveHeir ||= mayHaveHandedOver(source, answer)
+    else sources.set(id, statusOf(id) === "Alive" ? { ...source, aliveAt: now } : source)
   }
-  return result
+  if (!mayHaveHeir) return { ...before, sources, hasNewHeirs: false }
+
+  // Include the members that have died during the round. They may only be cut off from this node.
+  const members = [...peers.map(({ id }) => id), ...answers.keys()]
+  const heirs = members.filter((id) => statusOf(id) !== "Left" && answers.get(id)?.isLeaving !== true)
+  for (const id of heirs) if (!sources.has(id)) sources.set(id, { reason: "Heir", aliveAt: now })
+  return { ...before, sources, hasNewHeirs: heirs.length > 0, merged: new Set() }
+}
+
+/** Returns whether a source that is not synced may have had the data, and may have given it to another member. */
+const mayHaveHandedOver = ({ reason }: Source, { copy, isLeaving }: NonNullable<Report["state"]>): boolean => {
+  if (isLeaving) return true
+  switch (reason) {
+    case "Synced":
+      // The member has lost its copy, so it has restarted under the same name.
+      return true
+    case "Introducer":
+      // The introducer was ready, so `Syncing` shows a restart too. But `Absent` is normal for a new collection.
+      return copy === "Syncing"
+    case "Heir":
+      return false
+  }
+}
+
+/** Adds the result of a fetch from a member that has answered `Synced`. */
+export const afterFetch = (before: Evidence, peer: Peer, result: Result, now: number): Evidence =>
+  // The member was alive until now, so a long transfer that breaks off does not use up its `sourceGrace`.
+  afterExchange(withSyncedSource(before, peer, now), peer, result)
+
+/** Adds the result of a merge with an unsynced member. A copy that equals this node's counts as a complete merge. */
+export const afterMerge = (before: Evidence, peer: Peer, result: Result): Evidence => {
+  const merged = result._tag === "Complete" ? new Set(before.merged).add(peer.id) : before.merged
+  return afterExchange({ ...before, merged }, peer, result)
+}
+
+const afterExchange = (before: Evidence, { id }: Peer, result: Result): Evidence => {
+  switch (result._tag) {
+    case "Complete":
+      return before.refusedFrom === id ? { ...before, refusedFrom: undefined } : before
+    case "Failed":
+      return { ...before, failed: new Set(before.failed).add(id) }
+    case "Refused":
+      return { ...before, refusedFrom: id }
+  }
 }
 
 // -----------------------------------------------------------------------------
 // whom to ask
 // -----------------------------------------------------------------------------
 
-/**
- * Returns the order in which a round asks the members: first the seed and the sources, and last the members with which
- * an exchange has failed. This order only saves time, because a round without a synced member asks all members.
- */
-export const orderToAsk = (
-  peers: ReadonlyArray<Peer>,
-  seed: string | undefined,
-  { failed, sources }: Pick<Knowledge, "failed" | "sources">
-): { readonly ordered: ReadonlyArray<Peer>; readonly hasProbableSource: boolean } => {
-  const working = peers.filter(({ id }) => !failed.has(id))
-  const isProbable = ({ id }: Peer) => sources.has(id) || id === seed
-  const probable = working.filter(isProbable)
-  const others = working.filter((peer) => !isProbable(peer))
-  return {
-    ordered: [...probable, ...others, ...peers.filter(({ id }) => failed.has(id))],
-    hasProbableSource: probable.length > 0
+/** Returns whether an answer ends a round: the member is synced, and no exchange with it has failed. */
+export const isPromising = (report: Report, { failed }: Evidence): boolean =>
+  isSynced(report) && !failed.has(report.peer.id)
+
+/** The order in which a round asks the members. A round that finds no synced member asks all of them. */
+export interface Order {
+  /**
+   * The member that most probably has the data, and its stand-ins. The node asks them directly over a connection, which
+   * saves two round trips. It is empty if the node knows no such member.
+   */
+  readonly favorites: ReadonlyArray<Peer>
+  /** All peers, the favorites included. */
+  readonly all: ReadonlyArray<Peer>
+}
+
+export const orderToAsk = ({ failed, refusedFrom, sources }: Evidence, { introducer, peers }: Situation): Order => {
+  const ranks = { refused: 0, introducer: 1, synced: 2, other: 3, failed: 4 }
+  const rankOf = ({ id }: Peer) => {
+    // Rule 1 of `decide` waits for this member while it is a source, so each round must find out whether it still is.
+    if (id === refusedFrom && sources.has(id)) return ranks.refused
+    if (failed.has(id)) return ranks.failed
+    if (id === introducer) return ranks.introducer
+    return sources.get(id)?.reason === "Synced" ? ranks.synced : ranks.other
   }
+  const all = [...peers].sort((a, b) => rankOf(a) - rankOf(b))
+  const hasFavorite = all.length > 0 && rankOf(all[0]!) < ranks.other
+  return { favorites: hasFavorite ? all.slice(0, 1 + maxStandIns) : [], all }
 }
-
-/** The start times of this node and of its peers. The first incarnation of a member is the time of its start. */
-export interface Starts {
-  readonly own: number
-  readonly of: (peer: Peer) => number
-}
-
-const isNewcomer = (peer: Peer, starts: Starts): boolean => Math.abs(starts.of(peer) - starts.own) < joinTogether
-
-/**
- * Selects the peers that may have data which the seed lacks, in the order in which to ask them:
- *
- * 1. The peers that have started before the seed.
- * 2. The younger peers, the oldest first, because a wrong clock can make an old peer look young. Newcomers are left out,
- *    so that nodes that join together do not all ask each other. If the result would then be empty, it contains
- *    the oldest newcomer.
- */
-export const secondSources = (seed: Peer, peers: ReadonlyArray<Peer>, starts: Starts): ReadonlyArray<Peer> => {
-  const others = peers.filter(({ id }) => id !== seed.id)
-  const older = others.filter((peer) => starts.of(peer) <= starts.of(seed))
-  const younger = others.filter((peer) => starts.of(peer) > starts.of(seed)).sort((a, b) => starts.of(a) - starts.of(b))
-  const oldest = older[0] ?? younger[0]
-  return [...older, ...younger.filter((peer) => !isNewcomer(peer, starts) || peer === oldest)]
-}
-
-/** Selects the peers in this node's zone to ask for a copy. Newcomers come last, and the node asks only a few of them. */
-export const nearSources = (near: ReadonlyArray<Peer>, starts: Starts): ReadonlyArray<Peer> => [
-  ...near.filter((peer) => !isNewcomer(peer, starts)),
-  ...near.filter((peer) => isNewcomer(peer, starts)).slice(0, maxStandIns)
-]

@@ -5,7 +5,7 @@
  * never skipped, and it reports whether it was complete.
  */
 import type { Peer } from "../../node/Protocol.ts"
-import { Session } from "../internal/antiEntropy/session.ts"
+import { type Outcome, type RefusedData, Session } from "../internal/antiEntropy/session.ts"
 import type { CollectionState } from "../internal/collection/collectionState.ts"
 import type { ReplicaContext } from "../internal/context.ts"
 
@@ -19,11 +19,21 @@ import type { ReplicaContext } from "../internal/context.ts"
  */
 export type Purpose = "Fetch" | "Merge" | "Give"
 
+export type Result =
+  | { readonly _tag: "Complete" }
+  /** The exchange has broken off, or the peer cannot serve its purpose. Another attempt or another peer may succeed. */
+  | { readonly _tag: "Failed" }
+  /** This node has refused data of the peer in a first sync. It must not count as synced without this data. */
+  | { readonly _tag: "Refused"; readonly data: RefusedData }
+
+export const complete: Result = { _tag: "Complete" }
+export const failed: Result = { _tag: "Failed" }
+
 export interface Exchange {
   readonly name: string
   readonly peer: Peer
   readonly purpose: Purpose
-  readonly complete: (isComplete: boolean) => void
+  readonly complete: (result: Result) => void
 }
 
 /** Maximum number of exchanges that run at the same time. Further ones wait in a queue. */
@@ -35,6 +45,23 @@ const maxRunning = 16
  * session. To avoid endless repetition, the exchange counts as complete after this many sessions.
  */
 const maxSessions = 3
+
+/**
+ * Returns the result of an exchange after one of its sessions, or says that the exchange needs another session.
+ *
+ * @param number the number of sessions so far
+ */
+export const resultOf = (
+  purpose: Purpose,
+  outcome: Pick<Outcome, "_tag">,
+  { gap, refusedData }: Pick<Session, "gap" | "refusedData">,
+  number: number
+): Result | "Repeat" => {
+  if (purpose !== "Give" && refusedData !== undefined) return { _tag: "Refused", data: refusedData }
+  if (outcome._tag === "Broken" || gap === "Restarted" || gap === "Premature") return failed
+  if (purpose === "Give" && gap === "Refused") return failed
+  return gap !== undefined && number < maxSessions ? "Repeat" : complete
+}
 
 export class Exchanges {
   readonly #context: ReplicaContext
@@ -80,10 +107,11 @@ export class Exchanges {
     const collection = this.#collections.get(exchange.name)
     const member = this.#context.members.get(exchange.peer.id)
     if (collection === undefined || member === undefined || member.deadSince !== undefined) {
-      return exchange.complete(false)
+      return exchange.complete(failed)
     }
-    const mode = exchange.purpose === "Give" ? "push" : "pushPull"
-    const session = new Session(this.#context, collection, member, mode, { isModeFixed: true })
+    const session = exchange.purpose === "Give"
+      ? new Session(this.#context, collection, member, "push", "Handoff")
+      : new Session(this.#context, collection, member, "pushPull", "Restore")
     this.#running.set(exchange, this.#context.now)
     session.run((response) => {
       this.#running.set(exchange, this.#context.now)
@@ -96,11 +124,9 @@ export class Exchanges {
     }, (outcome) => {
       if (outcome._tag === "Ended") this.#progressAt = this.#context.now
       this.#running.delete(exchange)
-      const { gap } = session
-      if (outcome._tag === "Broken" || gap === "Restarted" || gap === "Premature") exchange.complete(false)
-      else if (gap === "Refused" && exchange.purpose === "Give") exchange.complete(false)
-      else if (gap !== undefined && number < maxSessions) this.#open(exchange, number + 1)
-      else exchange.complete(true)
+      const result = resultOf(exchange.purpose, outcome, session, number)
+      if (result === "Repeat") this.#open(exchange, number + 1)
+      else exchange.complete(result)
       this.#startWaiting()
     })
   }

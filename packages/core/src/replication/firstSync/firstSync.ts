@@ -3,26 +3,30 @@
  *
  * ```text
  * this node                      member
- *   state of your copy?     ->
+ *   state of your copy?     ->                                                      `copyStates.ts`
  *                           <-   Absent, Syncing or Synced, with a digest of the entries
- *   exchange of entries    <->   see `exchanges.ts`
+ *   exchange of entries    <->                                                      `exchanges.ts`
  * ```
  *
  * The node asks the members in rounds, until one of two cases applies:
  *
- * - **A member is synced.** For example, a fourth node joins a running cluster of three. The node loads the data from
- *   that member, which is called a *source*.
+ * - **A member is synced.** For example, a fourth node joins a running cluster of three. The node *fetches* the data
+ *   from that member.
  * - **No member is synced.** For example, all three nodes of a cluster start at once, each with its own store. The node
- *   merges the copies that differ from its own, and then counts as synced.
+ *   *merges* the copies that differ from its own, and then counts as synced.
  *
- * New nodes that are cut off from a running cluster also find no synced member, but they must not serve reads without
- * its data. So the node first checks the *ready nodes* (`ReadyNodes`): the nodes that, according to the discovery, have
- * finished starting and still run. If such nodes exist, the second case applies only after at least one of them has
- * answered.
+ * A new node that is cut off from a running cluster also finds no synced member. So the second case needs answers from the
+ * members that should have the data:
  *
- * The *seed* is the ready member that has accepted the join of this node (`lifecycle.introducer()`).
+ * - A *source* is a member that should have the data. The node waits for each source until that member answers, or has
+ *   been dead for a minute. Three kinds of members are sources:
+ *   - The *introducer*, which is the ready member that has accepted the join of this node.
+ *   - A member that has answered `Synced`.
+ *   - An *heir*, which is a member to which a leaving source may have handed its data.
+ * - A *ready node* has finished starting and still runs, according to the discovery (`ReadyNodes`). If such nodes exist,
+ *   the node waits until one of them has answered, however long that takes.
  *
- * `decision.ts` has the rules that decide after each round. This file asks the members, and transfers the data.
+ * `decision.ts` has all the rules. This file only asks the members, and carries the decisions out.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -35,40 +39,45 @@ import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import type { Membership } from "../../membership/Membership.ts"
 import type { LocalNode } from "../../node/LocalNode.ts"
 import type { Peer } from "../../node/Protocol.ts"
+import type { Readiness } from "../../node/Readiness.ts"
+import type { RefusedData } from "../internal/antiEntropy/session.ts"
 import type { Copies, Report } from "./copies.ts"
 import {
+  afterAnswer,
+  afterFetch,
+  afterMerge,
+  afterRound,
+  beforeFirstRound,
   decide,
+  type Evidence,
+  type FetchStep,
   isCutOff,
-  type Knowledge,
-  maxStandIns,
-  nearSources,
+  isPromising,
   ofReadyNodes,
   orderToAsk,
   quickRounds,
   type Round,
-  secondSources,
-  sourcesAfter,
-  type Starts
+  type Situation
 } from "./decision.ts"
-import type { SyncGate } from "./syncGate.ts"
+import { complete, type Result } from "./exchanges.ts"
+import { type Obstacle, type SyncGate, watchProgress } from "./syncGate.ts"
 
-/** Reads fail after this many seconds without progress. */
-const stallSeconds = 20
+// All times are in milliseconds.
 
-/** Time for which the node waits for the answer of the probable source, before it asks others, in milliseconds. */
-const sourceHedgeDelay = 1500
+/** Time for which the node waits for the answer of its favorite member, before it asks the stand-ins. */
+const favoriteHedgeDelay = 1500
 
-/**
- * When the node looks for a second source besides the first one, it asks at most this many members. It waits at most
- * `secondTimeout` milliseconds for their answers.
- */
-const maxSecond = 7
-const secondTimeout = 600
+/** Time for which a step of a fetch waits for the answers of its candidates. */
+const candidatesTimeout = 600
+
+/** The pause after this node has refused data. It is long, because the next attempt downloads that data again. */
+const refusalPause = 10_000
 
 export interface Parts {
   readonly name: string
   readonly node: LocalNode["Service"]
   readonly lifecycle: Lifecycle["Service"]
+  readonly readiness: Readiness["Service"]
   readonly gate: SyncGate
   readonly copies: Copies
   readonly membership: Membership["Service"]
@@ -76,233 +85,231 @@ export interface Parts {
 
 /** Runs until the collection is synced. */
 export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
-  const isStarting = parts.lifecycle.isJoining()
   yield* parts.lifecycle.joined
   // A node that runs without `Gossip.provideNode` can become ready before it opens its collections. A ready node stops
   // refreshing its list of ready nodes, so the list may be outdated. Read it again.
   if (parts.lifecycle.mayBeReadyEarly) yield* parts.lifecycle.readyNodes.consult
-  // This shortcut only saves time: a round without members would come to the same result.
-  if (parts.node.members.size === 0 && !parts.lifecycle.readyNodes.mayRun) return
-  // A collection that opens long after the join does not expect the seed to have its data, and so does not wait for it.
-  const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.lifecycle.introducer() : undefined)
-  yield* Effect.raceFirst(search.run, watchProgress(parts, parts.copies.hasProgressed, search.obstacle))
+  const search = new Search(parts, yield* Clock.Clock)
+  yield* Effect.raceFirst(search.run, watchProgress(parts, parts.copies.hasProgressed, search.findObstacle))
 }, Effect.scoped)
 
-/** Makes reads fail while a transfer stalls. Never ends. */
-export const watchProgress = Effect.fnUntraced(function*(
-  { gate, name, node }: Pick<Parts, "gate" | "name" | "node">,
-  hasProgressed: Copies["hasProgressed"],
-  obstacle?: () => string | undefined
-) {
-  const noData = `no member has sent its data for ${stallSeconds} s. Check the connections between the nodes`
-  for (let idle = 0;;) {
-    yield* Effect.sleep("1 second")
-    idle = hasProgressed(1000) ? 0 : idle + 1
-    const problem = obstacle?.() ?? noData
-    gate.stall(idle < stallSeconds ? undefined : problem)
-    if (idle === 0 || idle % stallSeconds !== 0) continue
-    const diagnosis = { kind: "NotSynced", severity: "Error", about: name, isActive: gate.isFailing } as const
-    node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`, diagnosis)
-  }
-})
+/** How the action after a round has ended. */
+type Attempt =
+  | { readonly _tag: "Synced" }
+  | { readonly _tag: "Incomplete" }
+  /** This node has refused data of the member. */
+  | { readonly _tag: "Refused"; readonly peer: Peer; readonly data: RefusedData }
+
+const synced: Attempt = { _tag: "Synced" }
+const incomplete: Attempt = { _tag: "Incomplete" }
+
+/** Returns how an attempt ends after an exchange, or `undefined` if the exchange was complete and the attempt goes on. */
+const setbackOf = (peer: Peer, result: Result): Attempt | undefined => {
+  if (result._tag === "Complete") return undefined
+  return result._tag === "Refused" ? { _tag: "Refused", peer, data: result.data } : incomplete
+}
 
 /** Searches for members that have the data of a collection, and loads the data from them. */
 class Search {
   readonly #parts: Parts
   readonly #now: () => number
-  // `Knowledge` explains the next three fields.
-  #sources = new Map<string, number>()
-  readonly #failed = new Set<string>()
-  readonly #merged = new Set<string>()
   readonly #connecting = Semaphore.makeUnsafe(1)
-  /** If the last round was cut off from ready nodes, the names of those that have answered. */
-  #reachedIfCutOff: ReadonlyArray<string> | undefined
+  #evidence: Evidence
+  /** The last attempt, and the situation in its round. They explain why the node still waits. */
+  #last: { readonly attempt: Attempt; readonly round: Round; readonly situation: Situation } | undefined
 
-  /** @param source a member that probably has the data, even if it never answers */
-  constructor(parts: Parts, clock: Clock.Clock, source: string | undefined) {
+  constructor(parts: Parts, clock: Clock.Clock) {
     this.#parts = parts
     this.#now = () => monotonicMillis(clock)
-    if (source !== undefined) this.#sources.set(source, this.#now())
+    this.#evidence = beforeFirstRound(parts.lifecycle.introducer(), parts.readiness.hasBeenReadyUnsafe(), this.#now())
   }
 
   readonly run = Effect.gen({ self: this }, function*() {
-    const { readyNodes, introducer: seed } = this.#parts.lifecycle
     const startedAt = this.#now()
     for (let number = 0;; number++) {
-      const reports = yield* this.#ask()
-      this.#sources = sourcesAfter(reports, this.#knowledge())
-      const elapsed = this.#now() - startedAt
-      const round: Round = { number, elapsed, reports, isCutOff: isCutOff(reports, readyNodes, seed()) }
-      const reached = ofReadyNodes(reports, readyNodes, seed()).map(({ peer }) => peer.id)
-      this.#reachedIfCutOff = round.isCutOff ? reached : undefined
-      const isComplete = yield* this.#act(round)
-      if (isComplete) return
-      yield* Effect.sleep(number < quickRounds ? 50 << number : "1 second")
+      const reports = yield* this.#askMembers()
+      const situation = yield* this.#situation()
+      this.#evidence = afterRound(this.#evidence, reports, situation)
+      const round: Round = { number, elapsed: situation.now - startedAt, reports }
+      const attempt = yield* this.#act(round, situation)
+      if (attempt._tag === "Synced") return
+      this.#last = { attempt, round, situation }
+      const pause = number < quickRounds ? 50 << number : 1000
+      yield* Effect.sleep(attempt._tag === "Refused" ? refusalPause : pause)
     }
   })
 
-  #knowledge(): Knowledge {
-    const { membership, node } = this.#parts
-    return {
-      now: this.#now(),
-      memberCount: node.members.size,
-      statusOf: (id) => membership.getUnsafe(id)?.status ?? "Left",
-      sources: this.#sources,
-      failed: this.#failed,
-      merged: this.#merged
-    }
+  #situation(): Effect.Effect<Situation> {
+    return Effect.gen({ self: this }, function*() {
+      const { lifecycle, membership, node: { members } } = this.#parts
+      const hasZones = members.zone !== undefined && members.remoteZones.size > 0
+      // The first incarnation of a member is the time of its start.
+      const own = (yield* membership.self).incarnation
+      return {
+        now: this.#now(),
+        peers: yield* shuffled(members),
+        nearPeers: hasZones ? yield* Random.shuffle(members.localZone) : [],
+        statusOf: (id) => membership.getUnsafe(id)?.status ?? "Left",
+        starts: { own, of: ({ id }) => membership.getUnsafe(id)?.incarnation ?? Number.MAX_VALUE },
+        introducer: lifecycle.introducer(),
+        readyNodes: lifecycle.readyNodes
+      }
+    })
   }
 
-  /** Carries out the decision about a round. Returns whether the first sync is complete. */
-  #act(round: Round): Effect.Effect<boolean> {
-    const { name, node } = this.#parts
-    const action = decide(round, this.#knowledge())
-    switch (action._tag) {
-      case "Fetch":
-        return this.#fetchConfirmed(action.source)
-      case "Merge":
-        return Effect.flatMap(
-          this.#mergeAll(action.reports),
-          (hasAll) => hasAll ? this.#act(round) : Effect.succeed(false)
-        )
-      case "Wait":
-        return Effect.succeed(false)
-      case "Done":
-        if (action.missing !== undefined) {
-          const text = `${name} may lack data: this node continues without the unreachable ${action.missing}`
-          node.warn(`incomplete ${name}`, text)
-        }
-        return Effect.succeed(true)
-    }
+  /** Carries out the decision about a round. */
+  #act(round: Round, situation: Situation): Effect.Effect<Attempt> {
+    return Effect.gen({ self: this }, function*() {
+      const { name, node } = this.#parts
+      const action = decide(round, this.#evidence, situation)
+      switch (action._tag) {
+        case "Fetch":
+          return (yield* this.#fetch(action.steps)) ?? synced
+        case "Merge":
+          return (yield* this.#merge(action.reports)) ?? (yield* this.#act(round, yield* this.#situation()))
+        case "Wait":
+          return incomplete
+        case "Done":
+          if (action.missing !== undefined) {
+            const text = `${name} may lack data: this node continues without the unreachable ${action.missing}`
+            node.warn(`incomplete ${name}`, text)
+          }
+          return synced
+      }
+    })
   }
 
-  /** Describes the ready nodes that this node cannot reach, if they are the reason why it still waits. */
-  readonly obstacle = (): string | undefined =>
-    this.#reachedIfCutOff && this.#parts.lifecycle.readyNodes.describe(this.#reachedIfCutOff)
+  // ---------------------------------------------------------------------------
+  // questions
+  // ---------------------------------------------------------------------------
 
-  /** Returns whether a member is synced, and no exchange with it has failed. */
-  readonly #isPromising = ({ peer, state }: Report): boolean => state?.copy === "Synced" && !this.#failed.has(peer.id)
-
-  get #starts(): Effect.Effect<Starts> {
-    const { membership } = this.#parts
-    return Effect.map(membership.self, (self) => ({
-      own: self.incarnation,
-      of: ({ id }) => membership.getUnsafe(id)?.incarnation ?? Number.MAX_VALUE
-    }))
+  /** Asks the members for the states of their copies, until one is synced. */
+  #askMembers(): Effect.Effect<ReadonlyArray<Report>> {
+    return Effect.gen({ self: this }, function*() {
+      const { all, favorites } = orderToAsk(this.#evidence, yield* this.#situation())
+      const isDecisive = (report: Report) => report.peer === favorites[0] || this.#isPromising(report)
+      const reports = [...yield* askInWaves(favorites, this.#askByConnection, isDecisive, favoriteHedgeDelay)]
+      if (reports.some(this.#isPromising)) return reports
+      const rest = all.filter((peer) => !reports.some((report) => report.peer === peer))
+      return [...reports, ...yield* askInWaves(rest, this.#askAndConnect, this.#isPromising)]
+    })
   }
+
+  readonly #isPromising = (report: Report): boolean => isPromising(report, this.#evidence)
+
+  readonly #remember = (report: Report): Report => {
+    this.#evidence = afterAnswer(this.#evidence, report, this.#now())
+    return report
+  }
+
+  readonly #askByConnection = (peer: Peer): Effect.Effect<Report> =>
+    Effect.map(this.#parts.copies.ask(peer), this.#remember)
 
   /**
-   * Asks a member for the state of its copy, in datagrams. After a failed exchange with the member, the function uses a
-   * connection instead, because only a connection shows whether another exchange is possible.
+   * Asks a member in datagrams. After a failed exchange with the member, the function uses a connection instead, because
+   * only a connection shows whether another exchange is possible.
    */
-  readonly #askOne = (peer: Peer): Effect.Effect<Report> =>
-    this.#failed.has(peer.id) ? this.#parts.copies.ask(peer) : this.#parts.copies.askByDatagram(peer)
+  readonly #ask = (peer: Peer): Effect.Effect<Report> =>
+    this.#evidence.failed.has(peer.id)
+      ? this.#askByConnection(peer)
+      : Effect.map(this.#parts.copies.askByDatagram(peer), this.#remember)
 
   /**
-   * Asks a member for the state of its copy. If the member is synced, the function asks again over a connection,
-   * because the data can be loaded only over a connection.
+   * Asks a member. If the member is synced, the function asks again over a connection, because the data can be loaded
+   * only over a connection.
    *
-   * The node needs only one source, so concurrent calls take turns to connect. A call that has no answer after
+   * The node needs only one synced member, so concurrent calls take turns to connect. A call that has no answer after
    * `hedgeDelay` milliseconds gives its turn to the next call, and then asks once more. Taking turns only saves the
    * time of needless handshakes.
    */
-  readonly #askForSource = (peer: Peer): Effect.Effect<Report> =>
+  readonly #askAndConnect = (peer: Peer): Effect.Effect<Report> =>
     Effect.gen({ self: this }, function*() {
-      const report = yield* this.#askOne(peer)
+      const report = yield* this.#ask(peer)
       if (!this.#isPromising(report)) return report
-      const connect = this.#parts.copies.ask(peer)
+      const connect = this.#askByConnection(peer)
       return (yield* this.#connecting.withPermits(1)(within(hedgeDelay, connect))) ?? (yield* connect)
     })
 
-  /**
-   * Asks the members for the states of their copies, until one is synced.
-   *
-   * If a member probably has the data, the node first asks that member directly over a connection. This stage only saves
-   * time, namely two round trips. While it waits for that answer, it asks at most `maxStandIns` others.
-   */
-  #ask(): Effect.Effect<ReadonlyArray<Report>> {
+  // ---------------------------------------------------------------------------
+  // exchanges
+  // ---------------------------------------------------------------------------
+
+  /** Carries out the steps of a fetch. Returns `undefined` if all of them have succeeded. */
+  #fetch(steps: ReadonlyArray<FetchStep>): Effect.Effect<Attempt | undefined> {
     return Effect.gen({ self: this }, function*() {
-      const { copies, node, lifecycle } = this.#parts
-      const peers = yield* shuffled(node.members)
-      const { hasProbableSource, ordered } = orderToAsk(peers, lifecycle.introducer(), this.#knowledge())
-      const first = hasProbableSource ? ordered.slice(0, 1 + maxStandIns) : []
-      const isDecisive = (report: Report) => report.peer === first[0] || this.#isPromising(report)
-      const reports = [...yield* askInWaves(first, copies.ask, isDecisive, sourceHedgeDelay)]
-      if (reports.some(this.#isPromising)) return reports
-      const rest = ordered.filter((peer) => !reports.some((report) => report.peer === peer))
-      return [...reports, ...yield* askInWaves(rest, this.#askForSource, this.#isPromising)]
+      for (const step of steps) {
+        const peer = step._tag === "From" ? step.peer : yield* this.#findSynced(step.candidates)
+        if (peer === undefined) continue
+        const result = yield* this.#parts.copies.exchange(peer, "Fetch")
+        this.#evidence = afterFetch(this.#evidence, peer, result, this.#now())
+        if (result._tag !== "Complete") return setbackOf(peer, result)
+      }
+      return undefined
     })
+  }
+
+  #findSynced(candidates: ReadonlyArray<Peer>): Effect.Effect<Peer | undefined> {
+    const asked = within(candidatesTimeout, askInWaves(candidates, this.#askByConnection, this.#isPromising))
+    return Effect.map(asked, (reports) => reports?.find(this.#isPromising)?.peer)
   }
 
   /**
-   * Fetches the data from a synced member, and returns whether that has succeeded. If this member is the seed, the node
-   * also fetches the copy of a second member, because a restarted seed can be synced and yet lack the data of the
-   * cluster.
-   */
-  #fetchConfirmed(source: Peer): Effect.Effect<boolean> {
-    return Effect.gen({ self: this }, function*() {
-      const { copies, node, lifecycle } = this.#parts
-      if (!(yield* this.#fetchNear())) return false
-      if (source.id !== lifecycle.introducer()) return yield* this.#fetch(source)
-      const peers = yield* shuffled(node.members)
-      const others = secondSources(source, peers, yield* this.#starts).slice(0, maxSecond)
-      const reports = yield* within(secondTimeout, askInWaves(others, copies.ask, this.#isPromising))
-      const second = reports?.find(this.#isPromising)
-      if (second !== undefined && !(yield* this.#fetch(second.peer))) return false
-      // Fetch from the seed last, so that this exchange also gives the seed the entries that it lacks.
-      return yield* this.#fetch(source)
-    })
-  }
-
-  /**
-   * Loads the data from a member in this node's zone, so that the following exchanges transfer only differences. Those
-   * exchanges are still necessary, because a whole zone can be behind. Returns false if the exchange has failed.
-   */
-  #fetchNear(): Effect.Effect<boolean> {
-    return Effect.gen({ self: this }, function*() {
-      const { copies, node: { members } } = this.#parts
-      if (members.zone === undefined || members.remoteZones.size === 0) return true
-      const near = nearSources(yield* Random.shuffle(members.localZone), yield* this.#starts)
-      const reports = yield* within(secondTimeout, askInWaves(near.slice(0, maxSecond), copies.ask, this.#isPromising))
-      const peer = reports?.find(this.#isPromising)?.peer
-      // Call `copies.exchange` instead of `#fetch`, which would add the peer to `#sources`. A later round would then
-      // prefer this peer to the seed.
-      if (peer === undefined || (yield* copies.exchange(peer, "Fetch"))) return true
-      this.#failed.add(peer.id)
-      return false
-    })
-  }
-
-  #fetch(peer: Peer): Effect.Effect<boolean> {
-    return Effect.map(this.#parts.copies.exchange(peer, "Fetch"), (isComplete) => {
-      if (!isComplete) this.#failed.add(peer.id)
-      // The member was alive until now, so a long transfer that breaks off does not use up its `sourceGrace`.
-      this.#sources.set(peer.id, this.#now())
-      return isComplete
-    })
-  }
-
-  /**
-   * Merges the copies of these members, one at a time. Returns whether this node now has the data of all of them.
+   * Merges the copies of these members, one at a time. Returns `undefined` if this node now has the data of all of them.
    *
    * The other members merge at the same time, so the node asks for their digests again after each merge, and skips the
    * copies that have become equal to its own. With n different copies, each node then needs about log n merges.
    */
-  #mergeAll(reports: ReadonlyArray<Report>): Effect.Effect<boolean> {
+  #merge(reports: ReadonlyArray<Report>): Effect.Effect<Attempt | undefined> {
     return Effect.gen({ self: this }, function*() {
-      const missing = () => reports.map(({ peer }) => peer).filter(({ id }) => !this.#merged.has(id))
+      const isMissing = ({ id }: Peer) => !this.#evidence.merged.has(id)
+      const missing = () => reports.map(({ peer }) => peer).filter(isMissing)
       const differs = ({ peer, state }: Report) =>
-        state?.digest !== undefined && state.isEqual !== true && !this.#merged.has(peer.id)
-      for (let answers = reports;; answers = yield* askInWaves(missing(), this.#askOne, differs)) {
-        for (const { peer, state } of answers) if (state?.isEqual === true) this.#merged.add(peer.id)
-        const peer = answers.find(differs)?.peer
-        if (peer === undefined) return missing().length === 0
-        if (!(yield* this.#parts.copies.exchange(peer, "Merge"))) {
-          this.#failed.add(peer.id)
-          return false
+        state?.digest !== undefined && state.isEqual !== true && isMissing(peer)
+      for (let answers = reports;; answers = yield* askInWaves(missing(), this.#ask, differs)) {
+        for (const { peer, state } of answers) {
+          if (state?.isEqual === true) this.#evidence = afterMerge(this.#evidence, peer, complete)
         }
-        this.#merged.add(peer.id)
+        const peer = answers.find(differs)?.peer
+        if (peer === undefined) return missing().length === 0 ? undefined : incomplete
+        const result = yield* this.#parts.copies.exchange(peer, "Merge")
+        this.#evidence = afterMerge(this.#evidence, peer, result)
+        if (result._tag !== "Complete") return setbackOf(peer, result)
       }
     })
+  }
+
+  // ---------------------------------------------------------------------------
+  // the reason for the wait
+  // ---------------------------------------------------------------------------
+
+  /** Describes why the node still waits, if it has refused data or cannot reach the ready nodes. */
+  readonly findObstacle = (): Obstacle | undefined => {
+    if (this.#last === undefined) return undefined
+    const { attempt, round: { reports }, situation } = this.#last
+    if (attempt._tag === "Refused") return { text: describeRefusal(attempt.peer.id, attempt.data), needsOperator: true }
+    if (!isCutOff(reports, situation)) return undefined
+    const reached = ofReadyNodes(reports, situation).map(({ peer }) => peer.id)
+    const text = this.#parts.lifecycle.readyNodes.describe(reached)
+    return text === undefined ? undefined : { text, needsOperator: false }
+  }
+}
+
+/** Returns a sentence about the cause, and one about the remedy. */
+const describeRefusal = (member: string, data: RefusedData): string => {
+  switch (data.reason) {
+    case "Unsendable":
+      return `${member} has an entry of ${data.size} bytes, but this node can pass on only ${data.limit} bytes. ` +
+        "Raise `replication.maxChunk` at this node, and `maxRequestSize` if that is lower. " +
+        `Or delete or shrink the entry at ${member}`
+    case "TooLarge":
+    case "Full":
+      return `the merged data of ${member} and of this node would be too large to pass on. ` +
+        `Raise \`replication.maxChunk\` at all nodes, or shrink the data at ${member}`
+    case "ClockAhead":
+      return `${member} has deleted keys at a time that is more than \`replication.maxClockSkew\` in the future. ` +
+        `Correct the clocks of ${member} and of this node, for example by NTP`
+    case "Malformed":
+      return `this node cannot read the data of ${member}, which may use this name for another kind of map or CRDT. ` +
+        "Give each kind its own name"
   }
 }

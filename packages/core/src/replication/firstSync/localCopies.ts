@@ -7,10 +7,10 @@
  */
 import * as Effect from "effect/Effect"
 import { RecentMap } from "../../internal/recentMap.ts"
-import { within } from "../../internal/timeLimits.ts"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { type Attached, LocalNode } from "../../node/LocalNode.ts"
+import { Readiness } from "../../node/Readiness.ts"
 import type { CollectionHandle } from "../internal/collection/collectionHandle.ts"
 import type { ReplicaMachine } from "../internal/machine.ts"
 import type { CopyState } from "../internal/model.ts"
@@ -21,18 +21,12 @@ import { gateMaker, type SyncGate } from "./syncGate.ts"
 /** Maximum number of closed collections whose names the node remembers. */
 const maxClosed = 4096
 
-/**
- * How long the node waits for another member before it repeats a first sync, in milliseconds. The wait is necessary
- * because a restart that discards the entries also discards the list of members.
- */
-const rejoinTimeout = 2000
-
 export const makeLocalCopies = Effect.gen(function*() {
   const node = yield* LocalNode
   const lifecycle = yield* Lifecycle
   const makeGate = yield* gateMaker
   const membership = yield* Membership
-  const rejoined = within(rejoinTimeout, Effect.ignore(membership.awaitMembers(2)))
+  const readiness = yield* Readiness
   const gates = new Map<string, SyncGate>()
   /**
    * How often this node has told a member the state of each collection. The count is part of the handoff's `revision`.
@@ -66,7 +60,7 @@ export const makeLocalCopies = Effect.gen(function*() {
         isEmpty: () => handle.isEmpty(),
         revision: () => JSON.stringify([answers.get(gate), handle.incarnation, handle.lastWrite()])
       }
-      const sync = firstSync({ name, node, lifecycle, gate, copies, membership }).pipe(
+      const sync = firstSync({ name, node, lifecycle, readiness, gate, copies, membership }).pipe(
         Effect.map(() => gate.open()),
         Effect.raceFirst(Effect.ignore(node.failure)),
         Effect.forkIn(scope, { startImmediately: true })
@@ -86,7 +80,7 @@ export const makeLocalCopies = Effect.gen(function*() {
         syncAgain: Effect.suspend(() => {
           if (!gate.isSynced()) return Effect.void
           gate.reset()
-          return Effect.asVoid(Effect.forkIn(Effect.andThen(rejoined, sync), scope))
+          return Effect.asVoid(Effect.forkIn(sync, scope))
         })
       }
     }

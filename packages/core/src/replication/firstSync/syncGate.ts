@@ -125,3 +125,32 @@ export const gateMaker = Effect.gen(function*() {
     return gate
   })
 })
+
+/** Reads fail after this many seconds without progress. */
+const stallSeconds = 20
+
+/** A known reason why a first sync is not complete. */
+export interface Obstacle {
+  readonly text: string
+  /** Whether the obstacle stays until an operator acts. Reads then fail at once, and not only after 20 s. */
+  readonly needsOperator: boolean
+}
+
+/** Makes reads fail, and reports the problem `NotSynced`, while a first sync makes no progress. Never ends. */
+export const watchProgress = Effect.fnUntraced(function*(
+  { gate, name, node }: { readonly gate: SyncGate; readonly name: string; readonly node: LocalNode["Service"] },
+  hasProgressed: (millis: number) => boolean,
+  findObstacle?: () => Obstacle | undefined
+) {
+  const noData = `no member has sent its data for ${stallSeconds} s. Check the connections between the nodes`
+  const diagnosis = { kind: "NotSynced", severity: "Error", about: name, isActive: gate.isFailing } as const
+  for (let idleSeconds = 0;;) {
+    yield* Effect.sleep("1 second")
+    idleSeconds = hasProgressed(1000) ? 0 : idleSeconds + 1
+    const obstacle = findObstacle?.()
+    const isStalled = idleSeconds >= stallSeconds || obstacle?.needsOperator === true
+    const problem = isStalled ? obstacle?.text ?? noData : undefined
+    gate.stall(problem)
+    if (problem !== undefined) node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`, diagnosis)
+  }
+})

@@ -5,23 +5,27 @@ import { constFalse, constTrue, constVoid } from "effect/Function"
 import { TestClock } from "effect/testing"
 import type { Member } from "../../../src/membership/Membership.ts"
 import type { Peer } from "../../../src/node/Protocol.ts"
+import { complete, failed, type Result, resultOf } from "../../../src/replication/firstSync/exchanges.ts"
 import { firstSync, type Parts } from "../../../src/replication/firstSync/firstSync.ts"
 import { type Answers, peer, states } from "./reports.ts"
 
 /** The members of a cluster, as a starting node sees them. A test changes the fields while the first sync runs. */
 class Cluster {
   /** The member that has accepted the join. */
-  seed: string | undefined
+  introducer: string | undefined
+  hasBeenReady = false
   /** The members in the zone of this node. If there are none, the cluster has no zones. */
   near: ReadonlyArray<string> = []
   /** The members that answer only in datagrams. */
   withoutConnections: ReadonlyArray<string> = []
   readonly statuses: Record<string, Member["status"]> = {}
-  /** Runs an exchange with a member, and returns whether it was complete. */
-  exchange = (_id: string): Effect.Effect<boolean> => Effect.succeed(true)
+  /** Runs an exchange with a member. */
+  exchange = (_id: string): Effect.Effect<Result> => Effect.succeed(complete)
   /** The members with which the node has begun an exchange, in that order. */
   readonly exchanges: Array<string> = []
   isSynced = false
+  /** The reason why reads fail. */
+  problem: string | undefined
   readonly answers: Answers
 
   constructor(answers: Answers) {
@@ -54,11 +58,11 @@ class Cluster {
     const parts = {
       name: "Carts",
       node: { members, warn: constVoid },
-      gate: { stall: constVoid, isFailing: constFalse },
+      gate: { stall: (problem: string | undefined) => this.problem = problem, isFailing: constFalse },
+      readiness: { hasBeenReadyUnsafe: () => this.hasBeenReady },
       lifecycle: {
-        isJoining: constTrue,
         joined: Effect.void,
-        introducer: () => this.seed,
+        introducer: () => this.introducer,
         readyNodes: { mayRun: false, includes: constFalse }
       },
       membership: {
@@ -85,7 +89,7 @@ const breakFirstOf = (names: ReadonlyArray<string>) => {
   return (id: string) =>
     Effect.sync(() => {
       if (names.includes(id)) broken ??= id
-      return id !== broken
+      return id === broken ? failed : complete
     })
 }
 
@@ -103,7 +107,7 @@ describe("a first sync", () => {
   it.effect("waits for a source that dies during a long transfer", () =>
     Effect.gen(function*() {
       const cluster = new Cluster({ a: "Synced" })
-      cluster.exchange = () => Effect.delay(Effect.succeed(false), "2 minutes")
+      cluster.exchange = () => Effect.delay(Effect.succeed(failed), "2 minutes")
       yield* cluster.start
       yield* TestClock.adjust("119 seconds")
       cluster.answers["a"] = "Silent"
@@ -115,49 +119,108 @@ describe("a first sync", () => {
       assert.isTrue(cluster.isSynced)
     }))
 
-  it.effect("waits for its seed, although the seed has never answered about the collection", () =>
+  it.effect("waits for its introducer, although the introducer has never answered about the collection", () =>
     Effect.gen(function*() {
-      const cluster = new Cluster({ seed: "Silent", new: "Absent" })
-      cluster.seed = "seed"
+      const cluster = new Cluster({ introducer: "Silent", new: "Absent" })
+      cluster.introducer = "introducer"
       yield* cluster.start
       yield* TestClock.adjust("15 seconds")
       assert.isFalse(cluster.isSynced)
 
-      cluster.answers["seed"] = "Synced"
+      cluster.answers["introducer"] = "Synced"
       yield* TestClock.adjust("2 seconds")
-      assert.deepStrictEqual(cluster.exchanges, ["seed"])
+      assert.deepStrictEqual(cluster.exchanges, ["introducer"])
     }))
 
-  it.effect("is not complete while the copy of a second member, which its seed may lack, has not arrived", () =>
+  it.effect("is not complete while the copy of a second member, which its introducer may lack, has not arrived", () =>
     Effect.gen(function*() {
-      const cluster = new Cluster({ seed: "Synced", a: "Synced", b: "Synced" })
-      cluster.seed = "seed"
+      const cluster = new Cluster({ introducer: "Synced", a: "Synced", b: "Synced" })
+      cluster.introducer = "introducer"
       cluster.exchange = breakFirstOf(["a", "b"])
       yield* cluster.start
       yield* TestClock.adjust("1 second")
-      assert.sameMembers(cluster.exchanges, ["a", "b", "seed"])
+      assert.sameMembers(cluster.exchanges, ["a", "b", "introducer"])
     }))
 
   it.effect("tries another member of its own zone, before it loads everything from another zone", () =>
     Effect.gen(function*() {
-      const cluster = new Cluster({ seed: "Synced", a: "Synced", b: "Synced" })
-      cluster.seed = "seed"
+      const cluster = new Cluster({ introducer: "Synced", a: "Synced", b: "Synced" })
+      cluster.introducer = "introducer"
       cluster.near = ["a", "b"]
       cluster.exchange = breakFirstOf(["a", "b"])
       yield* cluster.start
       yield* TestClock.adjust("1 second")
-      // The first two exchanges are the attempts in its zone. The third one is with the second source.
+      // The first two exchanges are the attempts in its zone. The third one is with the second member.
       assert.sameMembers(cluster.exchanges.slice(0, 2), ["a", "b"])
-      assert.deepStrictEqual(cluster.exchanges.slice(2), [cluster.exchanges[1], "seed"])
+      assert.deepStrictEqual(cluster.exchanges.slice(2), [cluster.exchanges[1], "introducer"])
+    }))
+
+  it.effect("does not wait for its introducer if the node has been ready", () =>
+    Effect.gen(function*() {
+      const cluster = new Cluster({ introducer: "Silent", new: "Absent" })
+      cluster.introducer = "introducer"
+      cluster.hasBeenReady = true
+      yield* cluster.start
+      yield* TestClock.adjust("15 seconds")
+      assert.isTrue(cluster.isSynced)
+    }))
+
+  it.effect("waits for a member that has answered Synced in a datagram, although no connection reaches it", () =>
+    Effect.gen(function*() {
+      const cluster = new Cluster({ a: "Synced", b: "Absent" })
+      cluster.withoutConnections = ["a"]
+      yield* cluster.start
+      yield* TestClock.adjust("2 minutes")
+      assert.isFalse(cluster.isSynced)
+    }))
+
+  it.effect("names the limit after it has refused an entry, and tries again only after a pause", () =>
+    Effect.gen(function*() {
+      const cluster = new Cluster({ a: "Synced" })
+      const data = { reason: "Unsendable", size: 40_000, limit: 12_000 } as const
+      cluster.exchange = () => Effect.succeed({ _tag: "Refused", data })
+      yield* cluster.start
+      yield* TestClock.adjust("5 seconds")
+      assert.deepStrictEqual(cluster.exchanges, ["a"])
+      assert.match(cluster.problem!, /^a has an entry of 40000 bytes, .* 12000 bytes. Raise `replication.maxChunk`/)
+
+      cluster.exchange = () => Effect.succeed(complete)
+      yield* TestClock.adjust("10 seconds")
+      assert.isTrue(cluster.isSynced)
     }))
 
   it.effect("is not held up for ever by a member that answers in datagrams, but with which no merge is possible", () =>
     Effect.gen(function*() {
       const cluster = new Cluster({ a: "Syncing", b: "Absent" })
       cluster.withoutConnections = ["a"]
-      cluster.exchange = () => Effect.succeed(false)
+      cluster.exchange = () => Effect.succeed(failed)
       yield* cluster.start
       yield* TestClock.adjust("10 seconds")
       assert.isTrue(cluster.isSynced)
     }))
+})
+
+describe("after a session, an exchange", () => {
+  const ended = { _tag: "Ended" } as const
+  const broken = { _tag: "Broken" } as const
+  const refusedData = { reason: "Malformed" } as const
+  type Given = Parameters<typeof resultOf>
+
+  it.each<[string, Given[0], Given[1], Partial<Given[2]>, number, string]>([
+    ["is complete if nothing is missing", "Fetch", ended, {}, 1, "Complete"],
+    ["fails if the session has broken off", "Fetch", broken, {}, 1, "Failed"],
+    ["fails if the peer has restarted", "Fetch", ended, { gap: "Restarted" }, 1, "Failed"],
+    ["fails if this node has refused a time too early", "Fetch", ended, { gap: "Premature" }, 1, "Failed"],
+    ["reports data that a fetch has refused", "Fetch", ended, { refusedData }, 1, "Refused"],
+    ["reports such data also if the session has broken off", "Fetch", broken, { refusedData }, 1, "Refused"],
+    ["reports data that a merge has refused", "Merge", ended, { refusedData }, 1, "Refused"],
+    ["ignores data that this node has refused in a handoff", "Give", ended, { refusedData }, 1, "Complete"],
+    ["fails if the peer refuses data of a handoff", "Give", ended, { gap: "Refused" }, 1, "Failed"],
+    ["is repeated if the peer refuses data in a fetch", "Fetch", ended, { gap: "Refused" }, 1, "Repeat"],
+    ["is repeated if an entry has disappeared", "Fetch", ended, { gap: "Missed" }, 1, "Repeat"],
+    ["is not repeated for ever", "Fetch", ended, { gap: "Missed" }, 10, "Complete"]
+  ])("%s", (_title, purpose, outcome, session, number, expected) => {
+    const result = resultOf(purpose, outcome, { gap: undefined, refusedData: undefined, ...session }, number)
+    assert.strictEqual(result === "Repeat" ? result : result._tag, expected)
+  })
 })

@@ -135,10 +135,10 @@ export class CollectionDriver {
       incarnation = metadata.replica.incarnation + 1 + Math.floor(context.random.nextDoubleUnsafe() * incarnationSpread)
     }
     const common = { name, limits, isDurable: options.commit !== undefined, incarnation, publish }
-    const maxMergedSize = Math.min(2 * limits.maxValueSize, most - limits.maxKeySize)
+    const maxSendableSize = most - limits.maxKeySize
     const collection: CollectionState = kind._tag === "lww"
       ? new MapState(context, common)
-      : new CrdtState(context, { ...common, states: kind.states, maxMergedSize })
+      : new CrdtState(context, { ...common, states: kind.states, maxSendableSize })
     if (recovered !== undefined) {
       if (metadata !== undefined) {
         context.clock.follow(metadata.clock)

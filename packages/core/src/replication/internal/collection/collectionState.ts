@@ -77,7 +77,9 @@ export abstract class CollectionState {
   replica: ReplicaId
   /** Number of entries from peers that this node has refused. */
   refused = 0
+  /** The time and the reason of the last refusal. */
   refusedAt = -Infinity
+  refusedFor: Refusal | undefined
   /** The entry that was changed last. */
   lastChanged: StoredEntry | undefined
   protected readonly context: ReplicaContext
@@ -138,8 +140,8 @@ export abstract class CollectionState {
   /** Merges one write from a rumor. */
   protected abstract mergeWrite(key: Uint8Array, write: VersionedValue): Received
 
-  /** Merges the encoded entry that a peer has sent in a session. */
-  protected abstract mergeRecord(key: Uint8Array, record: Uint8Array, from: string): Received
+  /** Merges the encoded entry that a peer has sent in a session. See {@link CollectionState.receiveEntry}. */
+  protected abstract mergeRecord(key: Uint8Array, record: Uint8Array, from: string, isRestore: boolean): Received
 
   /**
    * Restores an entry from the store. The entry is accepted even if it exceeds a limit or if its time is in the future.
@@ -243,11 +245,16 @@ export abstract class CollectionState {
   // entries from peers
   // ---------------------------------------------------------------------------
 
-  /** Receives an entry from a peer in a session. The function copies the bytes that it keeps. */
-  receiveEntry(bytes: Uint8Array, from: string): Received {
+  /**
+   * Receives an entry from a peer in a session. The function copies the bytes that it keeps.
+   *
+   * @param isRestore whether this node has fetched the entry in its first sync. Like {@link CollectionState.restore}, the
+   *   function then accepts an entry that exceeds a limit, or whose time is in the future
+   */
+  receiveEntry(bytes: Uint8Array, from: string, isRestore = false): Received {
     const entry = unpackEntry(bytes)
     if (entry === undefined) return this.refuseMalformed(from)
-    return this.mergeRecord(entry.key, entry.record, from)
+    return this.mergeRecord(entry.key, entry.record, from, isRestore)
   }
 
   // ---------------------------------------------------------------------------
@@ -277,6 +284,7 @@ export abstract class CollectionState {
 
   protected refuse(reason: Refusal, node: string, ahead = 0): "Refused" {
     this.refusedAt = this.context.now
+    this.refusedFor = reason
     this.refused = (this.refused + 1) >>> 0
     this.context.refuse(this.name, reason, node, ahead)
     return "Refused"

@@ -18,27 +18,26 @@ import { Retirement } from "./retirement.ts"
 export interface CrdtStateOptions extends CollectionStateOptions {
   /** The functions that merge, encode and decode the states of this kind of CRDT. */
   readonly states: States<unknown>
-  /**
-   * Maximum size of a merged state, in bytes. This limit is higher than `maxValueSize`, so that states that each grew
-   * to `maxValueSize` during a partition can still be merged.
-   */
-  readonly maxMergedSize: number
+  /** Maximum size of a state that this node can send to a peer, in bytes. */
+  readonly maxSendableSize: number
 }
 
 export class CrdtState extends CollectionState {
   readonly isMap = false
   readonly #states: States<unknown>
-  readonly #maxMergedSize: number
+  readonly #maxSendableSize: number
+  /** The size of the largest state that this node has taken from its store, or in its first sync. */
+  #restoredSize = 0
   /** Decides when this node can remove the metadata of ended processes from a state. */
   readonly #retirement: Retirement
   /** The id of this node's replica at the time when the collection was opened. */
   readonly #firstReplica: ReplicaId
 
   constructor(context: ReplicaContext, options: CrdtStateOptions) {
-    const { maxMergedSize, states } = options
+    const { maxSendableSize, states } = options
     super(context, options, (state) => states.encode(state))
     this.#states = states
-    this.#maxMergedSize = maxMergedSize
+    this.#maxSendableSize = maxSendableSize
     this.#retirement = new Retirement(context, states.hasCounters)
     this.#firstReplica = this.replica
   }
@@ -74,14 +73,15 @@ export class CrdtState extends CollectionState {
       return { _tag: "Failed", cause }
     }
     const size = encoded?.length ?? Infinity
-    if (encoded === undefined || size > limits.maxValueSize) return tooLarge("value", size, limits.maxValueSize)
+    if (encoded === undefined) return tooLarge("value", size, limits.maxValueSize)
+    if (held === undefined && size > limits.maxValueSize) return tooLarge("value", size, limits.maxValueSize)
     let mergedSize = (held === undefined ? 0 : held.size - key.length) + size
     // The sum of the two sizes is only an upper estimate. If it exceeds the limit, calculate the exact size.
     if (held !== undefined && mergedSize > limits.maxValueSize) {
       mergedSize = this.#states.encode(this.#states.merge(held.state, delta))?.length ?? Infinity
       entries.encode(held)
       // Accept an update that makes the state smaller, even if the state stays above the limit. A merge with the state
-      // of a peer may have made it too large.
+      // of a peer may have made it too large, or the limit may have been lowered.
       const isSmaller = key.length + mergedSize < held.size
       if (mergedSize > limits.maxValueSize && !isSmaller) return tooLarge("value", mergedSize, limits.maxValueSize)
     }
@@ -135,16 +135,28 @@ export class CrdtState extends CollectionState {
     const ahead = clock.tooFarAhead(entry)
     if (ahead > 0) return this.refuse("ClockAhead", node, ahead)
     clock.follow(entry)
-    return this.#receiveState(key, value, node)
+    return this.#receiveState(key, value, node, false)
   }
 
-  protected mergeRecord(key: Uint8Array, record: Uint8Array, from: string): Received {
-    return this.#receiveState(key, record, from)
+  protected mergeRecord(key: Uint8Array, record: Uint8Array, from: string, isRestore: boolean): Received {
+    return this.#receiveState(key, record, from, isRestore)
+  }
+
+  /**
+   * Maximum size of a merged state, in bytes. It has a reserve of `maxValueSize`, so that two states that each grew to
+   * that limit during a partition can still be merged. If the node has restored a larger state, the reserve comes on top
+   * of that state. Otherwise the copies of such a state could never become equal again, and it could not shrink.
+   */
+  get #maxMergedSize(): number {
+    const { maxValueSize } = this.limits
+    const withReserve = Math.max(maxValueSize, this.#restoredSize) + maxValueSize
+    return Math.max(this.#restoredSize, Math.min(withReserve, this.#maxSendableSize))
   }
 
   /** Applies the merge rule: merges the state or delta of a peer into this node's state. */
-  #receiveState(key: Uint8Array, bytes: Uint8Array, from: string): Received {
-    if (key.length > this.limits.maxKeySize || bytes.length > this.#maxMergedSize) return this.refuse("TooLarge", from)
+  #receiveState(key: Uint8Array, bytes: Uint8Array, from: string, isRestore: boolean): Received {
+    const isTooLarge = !isRestore && bytes.length > this.#maxMergedSize
+    if (key.length > this.limits.maxKeySize || isTooLarge) return this.refuse("TooLarge", from)
     const states = this.#states
     const state = states.decode(bytes)
     if (state === undefined) return this.refuseMalformed(from)
@@ -158,7 +170,11 @@ export class CrdtState extends CollectionState {
     const isNearLimit = this.entries.overflow(held, key.length, (held?.size ?? 0) + bytes.length) !== undefined
     // near the limit, calculate the exact size of the merged state, because the sum of the two sizes is an
     // overestimate
-    if (isNearLimit && !this.#hasRoom(held, key, states.encode(merged)?.length)) return this.refuse("Full", from)
+    if (isNearLimit) {
+      const size = states.encode(merged)?.length ?? Infinity
+      if (isRestore && size <= this.#maxSendableSize) this.#restoredSize = Math.max(this.#restoredSize, size)
+      if (!this.#hasRoom(held, key, size)) return this.refuse("Full", from)
+    }
     const put = this.entries.putState(id, merged, bytes.length)
     if (isNearLimit) this.entries.encode(put)
     this.noteChange(put)
@@ -184,7 +200,7 @@ export class CrdtState extends CollectionState {
     return states.merge(merged, states.reassign(own, this.#firstReplica, this.replica.incarnation))
   }
 
-  #hasRoom(held: StoredEntry | undefined, key: Uint8Array, size = Infinity): boolean {
+  #hasRoom(held: StoredEntry | undefined, key: Uint8Array, size: number): boolean {
     const beyond = this.#maxMergedSize - this.limits.maxValueSize
     return size <= this.#maxMergedSize &&
       this.entries.overflow(held, key.length, Math.max(0, size - beyond)) === undefined
@@ -198,6 +214,7 @@ export class CrdtState extends CollectionState {
     const state = this.#states.decode(record)
     if (state === undefined) return false
     this.entries.putState(idOf(key), state, record.length)
+    this.#restoredSize = Math.max(this.#restoredSize, record.length)
     return true
   }
 
