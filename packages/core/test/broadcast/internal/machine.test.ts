@@ -447,11 +447,18 @@ describe("a node that stops", () => {
     for (const id of ids) assert.strictEqual(new Set(words.filter(([of]) => of === id).map(([, to]) => to)).size, 2)
   })
 
-  it("pushes a limited number of rumors when it stops, and skips large ones", () => {
+  it.each([10, 64, 65, 100])("pushes at most the latest 64 of its %i rumors, in their order", (count) => {
     const { lab: network } = lab({ nodes: 5 })
-    for (let i = 0; i < 100; i++) network.publish()
+    const ids = Array.from({ length: count }, () => network.publish())
+    assert.deepStrictEqual(lastRumors(network).map(([id]) => id), ids.slice(-64).flatMap((id) => [id, id]))
+  })
+
+  it("skips large rumors and those of other nodes, and does not count them towards the limit", () => {
+    const { lab: network } = lab({ nodes: 5 })
+    const ids = Array.from({ length: 64 }, () => network.publish())
     network.publish(new Uint8Array(5000))
-    assert.strictEqual(lastRumors(network).length, 128)
+    network.receive(rumor(1))
+    assert.deepStrictEqual(lastRumors(network).map(([id]) => id), ids.flatMap((id) => [id, id]))
   })
 })
 
