@@ -8,6 +8,8 @@
  * import { join } from "@effect-gossip/promises"
  *
  * const cache = new Map<string, string>()
+ * // A crash can lose a message without a call of `onGap`, so no entry may stay for ever.
+ * setInterval(() => cache.clear(), 5 * 60_000).unref()
  *
  * const node = await join({ cluster: "shop" })
  * const evictions = node.channel<string>("evictions")

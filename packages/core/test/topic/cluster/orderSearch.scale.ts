@@ -12,13 +12,13 @@ const counts: Counts = {}
 afterAll(() => Effect.runSync(Console.log(counts)))
 
 it.each(seeds)(
-  "no message is reordered, repeated or silently lost, with seed %i",
+  "no message is reordered, repeated or silently lost, apart from the documented losses, with seed %i",
   (seed) => assert.isUndefined(search(seed, false, counts)),
   120_000
 )
 
 it.each(seeds.slice(0, 100))(
-  "no message is reordered, repeated or silently lost between zones, with seed %i",
+  "no message is reordered, repeated or silently lost, apart from the documented losses, between zones, with seed %i",
   (seed) => assert.isUndefined(search(seed, true)),
   120_000
 )

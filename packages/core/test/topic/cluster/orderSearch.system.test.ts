@@ -5,11 +5,15 @@ import { search } from "./orderSearch.ts"
 
 // These seeds give brief faults, a stop during an outage, a busy node, and a jumping clock. The run between zones has
 // harsh faults.
-it.each([8, 11, 64, 33])("no message is reordered, repeated or silently lost, with seed %i", (seed) => {
-  assert.isUndefined(search(seed))
-})
+it.each([8, 11, 64, 33])(
+  "no message is reordered, repeated or silently lost, apart from the documented losses, with seed %i",
+  (seed) => {
+    assert.isUndefined(search(seed))
+  }
+)
 
-it("no message is reordered, repeated or silently lost between zones", () => assert.isUndefined(search(0, true)))
+it("no message is reordered, repeated or silently lost, apart from the documented losses, between zones", () =>
+  assert.isUndefined(search(0, true)))
 
 it("the search finds that no batch is held back", () => {
   assert.match(find(bugs["no batch is held back"]), /reordered|silent loss/)

@@ -1,6 +1,8 @@
 /**
  * A search for reordered, repeated and silently lost messages. It checks each accepted message at each subscriber, also
- * if the publisher has ended. The seed chooses the failure detector, the strategy, and one of four kinds of runs:
+ * if the publisher has ended. It excuses the losses without a gap that the reference documents: see `orderExcuses.ts`.
+ *
+ * The seed chooses the failure detector, the strategy, and one of four kinds of runs:
  *
  * - **Mixed faults**: a few busy nodes suffer all kinds of faults and deploys, with or without zones.
  * - **An outage**: 3 to 12 nodes suffer one partition or pause, during which nodes crash, restart and are replaced.
