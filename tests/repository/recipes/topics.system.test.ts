@@ -51,7 +51,7 @@ class FakeSocket {
 
 const notifying = await loadSample<{
   Notifications: typeof Notifications
-  forwardToSocket: (userId: string, socket: FakeSocket) => Effect.Effect<void, unknown, Notifications>
+  forwardToSocket: (userId: string, socket: FakeSocket) => Effect.Effect<void, Error, Notifications>
 }>(guide, "socket.terminate()", ["Notifications", "forwardToSocket"])
 
 describe("Invalidate a cache in all processes", () => {
@@ -64,7 +64,7 @@ describe("Invalidate a cache in all processes", () => {
     const cache = yield* sim.on("n1", caching.makeUserCache)
     const readEmail = sim.on("n1", Effect.map(Cache.get(cache, userId), (user) => user?.email))
     assert.strictEqual(yield* readEmail, "old@example.com")
-    return readEmail
+    return { readEmail }
   })
 
   const changeEmail = (userId: string) =>
@@ -77,7 +77,7 @@ describe("Invalidate a cache in all processes", () => {
     "a message removes the user from the cache of another node",
     options,
     Effect.fn(function*(sim) {
-      const readEmail = yield* cacheUser(sim, "ada")
+      const { readEmail } = yield* cacheUser(sim, "ada")
       yield* sim.on("n0", changeEmail("ada"))
       yield* sim.advance("1 second")
       assert.strictEqual(yield* readEmail, "new@example.com")
@@ -88,7 +88,7 @@ describe("Invalidate a cache in all processes", () => {
     "a gap clears the cache of a node that is cut off for longer than the retention",
     options,
     Effect.fn(function*(sim) {
-      const readEmail = yield* cacheUser(sim, "grace")
+      const { readEmail } = yield* cacheUser(sim, "grace")
       yield* sim.partition(["n1"])
       yield* sim.on("n0", changeEmail("grace"))
       yield* sim.advance("2 minutes")
@@ -100,7 +100,7 @@ describe("Invalidate a cache in all processes", () => {
     "the cache is right after 5 minutes, although the publisher was cut off and killed",
     options,
     Effect.fn(function*(sim) {
-      const readEmail = yield* cacheUser(sim, "alan")
+      const { readEmail } = yield* cacheUser(sim, "alan")
       const partition = yield* sim.partition(["n0"])
       yield* sim.on("n0", changeEmail("alan"))
       yield* sim.advance("2 seconds")
