@@ -9,8 +9,8 @@
  *   the same call   ->   the current owner of the shard
  * ```
  *
- * The client also gets a marked reply from its own process, if a connection error has lost the reply of the runner (see
- * `runner/outgoingCalls.ts`).
+ * The client also gets a marked reply from its own process, if the runner has refused a request because it knows its id
+ * (see `runner/outgoingCalls.ts`).
  */
 import * as Cause from "effect/Cause"
 import { Abandon } from "effect/cluster/ClusterSchema"
@@ -47,9 +47,12 @@ const lostLockMark = -2
 export const mark = <R extends Rpc.Any>({ id, requestId }: Reply.WithExit<R>, holdsLock: boolean): Reply.Reply<R> =>
   new Reply.WithExit({ id, requestId, exit: Exit.interrupt(holdsLock ? repeatMark : lostLockMark) })
 
-/** Returns a marked reply for a request whose own reply was lost, so that the client repeats the call. */
+/** Returns a marked reply for a request that the runner will not answer, so that the client repeats the call. */
 export const markRequest = <R extends Rpc.Any>({ requestId }: { readonly requestId: Snowflake }): Reply.Reply<R> =>
   new Reply.WithExit({ id: requestId, requestId, exit: Exit.interrupt(repeatMark) })
+
+/** Ends an attempt in the process of the client, so that the client repeats the call. */
+export const markAttempt = Effect.failCause(Cause.interrupt(repeatMark))
 
 export const hasLostLock = (cause: Cause.Cause<unknown>): boolean => Cause.interruptors(cause).has(lostLockMark)
 
