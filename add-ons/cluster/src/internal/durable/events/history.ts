@@ -20,9 +20,12 @@ const maxLength = 128 * 1024
 /** Returns the cursor of a position. The cursor "0" needs no epoch, because it stands for no event. */
 const cursorOf = ({ epoch }: History, position: number): string => position === 0 ? "0" : `${epoch}-${position}`
 
+/** Returns the number in a cursor, such as 17 for `<epoch>-17`. It does not check the cursor. */
+export const positionIn = (cursor: string): number => Number(cursor.slice(cursor.lastIndexOf("-") + 1))
+
 /** Returns the position of a cursor, or `undefined` if it is invalid, of a former row, or outside the history. */
 const positionOf = (history: History, cursor: string): number | undefined => {
-  const position = Number(cursor.slice(cursor.lastIndexOf("-") + 1))
+  const position = positionIn(cursor)
   const isKept = Number.isInteger(position) && position >= history.trimmed && position <= history.last
   return isKept && cursorOf(history, position) === cursor ? position : undefined
 }

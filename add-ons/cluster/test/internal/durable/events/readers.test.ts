@@ -85,22 +85,45 @@ describe("states", () => {
   })
 })
 
-describe("follow", () => {
-  test("does not repeat the events for ever that the database has lost", function*() {
+describe("if the database has lost commits", () => {
+  /** Makes calls whose writes the store confirms, but does not keep. The entity notices that at its next restart. */
+  const loseCommits = Effect.fnUntraced(function*(count: number) {
     const store = yield* EntityStore
     const { write } = store
-    yield* call("a", "add", "stored")
-    const seen = yield* collect(Stream.take(Boxes.follow("a"), 100))
     Object.assign(store, { write: (writes: ReadonlyArray<Write>) => Effect.succeed(writes.map(({ key }) => key)) })
-    yield* call("a", "add", "lost")
+    for (let index = 0; index < count; index++) yield* call("a", "add", "lost")
     Object.assign(store, { write })
+  })
 
+  /** Follows the entity. The limit ends a follower that is caught in a loop. */
+  const follow = Stream.take(Boxes.follow("a"), 1000).pipe(
+    Stream.map((update) => update._tag === "Event" ? update.event : update._tag)
+  )
+
+  test("a follower gets one gap, and no lost event again", function*() {
+    yield* call("a", "add", "stored")
+    const followers = [yield* collect(follow), yield* collect(follow)]
+    yield* loseCommits(20)
+    yield* EntityTest.restart
+    yield* advance(5)
+    yield* call("a", "add", "new")
+    yield* advance(1)
+
+    const expected = ["State", ...Array.from({ length: 20 }, () => "lost"), "Gap", "State", "new"]
+    assert.deepStrictEqual(followers, [expected, expected])
+  })
+
+  test("a new follower gets no lost event from the cache of its process", function*() {
+    yield* call("a", "add", "stored")
+    yield* collect(Boxes.states("a"))
+    yield* loseCommits(3)
     yield* EntityTest.restart
     yield* advance(5)
 
-    assert.include(seen.map(({ _tag }) => _tag), "Gap")
-    assert.deepInclude(seen.at(-1), { _tag: "State", state: ["stored"] })
-    assert.isBelow(seen.length, 10)
+    const seen = yield* collect(follow)
+    yield* call("a", "add", "new")
+    yield* advance(1)
+    assert.deepStrictEqual(seen, ["State", "new"])
   })
 })
 
