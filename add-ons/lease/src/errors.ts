@@ -3,7 +3,7 @@
  *
  * @since 0.1.0
  */
-import { describeError } from "@effect-gossip/core/AddOn"
+import { describeError, printableError } from "@effect-gossip/core/AddOn"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -15,9 +15,11 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
-  lease: Schema.String
-}) {
+export class LeaseLost extends printableError(
+  Schema.TaggedError<LeaseLost>()("LeaseLost", {
+    lease: Schema.String
+  })
+) {
   override get message() {
     return `this node has lost the lease ${this.lease}, because it was not extended in time`
   }
@@ -31,10 +33,12 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
  * @category errors
  * @since 0.1.0
  */
-export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {
-  /** How the node was started: by `LeaseNode.layer`, by the simulator, or in another way. */
-  node: Schema.Literals(["LeaseNode", "simulated", "plain"])
-}) {
+export class NoLeaseStore extends printableError(
+  Schema.TaggedError<NoLeaseStore>()("NoLeaseStore", {
+    /** How the node was started: by `LeaseNode.layer`, by the simulator, or in another way. */
+    node: Schema.Literals(["LeaseNode", "simulated", "plain"])
+  })
+) {
   override get message() {
     const remedies = {
       LeaseNode:
@@ -54,10 +58,12 @@ export class NoLeaseStore extends Schema.TaggedError<NoLeaseStore>()("NoLeaseSto
  * @category errors
  * @since 0.1.0
  */
-export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()("LeaseLayerConflict", {
-  first: Schema.String,
-  second: Schema.String
-}) {
+export class LeaseLayerConflict extends printableError(
+  Schema.TaggedError<LeaseLayerConflict>()("LeaseLayerConflict", {
+    first: Schema.String,
+    second: Schema.String
+  })
+) {
   override get message() {
     return `this node gets ${this.first}, and a second layer asks for ${this.second}: `
       + "provide one Lease layer to the whole application, also to GossipCluster.layer, which otherwise includes its own"
@@ -71,14 +77,16 @@ export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()
  * @category errors
  * @since 0.1.0
  */
-export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("LeaseStoreFailed", {
-  /** True if the store has answered, but has a table or a format version that this release cannot use. */
-  isIncompatible: Schema.optionalKey(Schema.Boolean),
-  operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
-  cause: Schema.Defect(),
-  /** True if a SQL database is unreachable or busy, so that a later attempt can succeed with the same settings. */
-  isOutage: Schema.optionalKey(Schema.Boolean)
-}) {
+export class LeaseStoreFailed extends printableError(
+  Schema.TaggedError<LeaseStoreFailed>()("LeaseStoreFailed", {
+    /** True if the store has answered, but has a table or a format version that this release cannot use. */
+    isIncompatible: Schema.optionalKey(Schema.Boolean),
+    operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
+    cause: Schema.Defect(),
+    /** True if a SQL database is unreachable or busy, so that a later attempt can succeed with the same settings. */
+    isOutage: Schema.optionalKey(Schema.Boolean)
+  })
+) {
   override get message() {
     return `the operation ${this.operation} of the lease store failed: ${describeError(this.cause)}`
   }
@@ -99,7 +107,7 @@ export type LeaseErrorReason = LeaseLost | NoLeaseStore | LeaseLayerConflict | L
  * @since 0.1.0
  */
 export class LeaseError<R extends LeaseErrorReason = LeaseErrorReason>
-  extends Data.TaggedError("LeaseError")<{ readonly reason: R }>
+  extends printableError(Data.TaggedError("LeaseError"))<{ readonly reason: R }>
 {
   override get message() {
     return this.reason.message

@@ -11,6 +11,7 @@
  *
  * @since 0.1.0
  */
+import { printableError } from "@effect-gossip/core/AddOn"
 import type * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
@@ -117,10 +118,12 @@ export interface SimulatedDisk {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidFaults extends Schema.TaggedError<InvalidFaults>()("InvalidFaults", {
-  option: Schema.String,
-  problem: Schema.String
-}) {
+export class InvalidFaults extends printableError(
+  Schema.TaggedError<InvalidFaults>()("InvalidFaults", {
+    option: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `disk fault ${this.option}: ${this.problem}`
   }
@@ -146,9 +149,11 @@ export type SimulatedDiskErrorReason = typeof SimulatedDiskErrorReason.Type
  * @category errors
  * @since 0.1.0
  */
-export class SimulatedDiskError extends Schema.TaggedError<SimulatedDiskError>()("SimulatedDiskError", {
-  reason: SimulatedDiskErrorReason
-}) {
+export class SimulatedDiskError extends printableError(
+  Schema.TaggedError<SimulatedDiskError>()("SimulatedDiskError", {
+    reason: SimulatedDiskErrorReason
+  })
+) {
   override get message() {
     return this.reason.message
   }

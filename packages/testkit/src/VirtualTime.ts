@@ -29,6 +29,7 @@
  *
  * @since 0.1.0
  */
+import { printableError } from "@effect-gossip/core/AddOn"
 import { DefaultTracer } from "@effect-gossip/core/internal"
 import { Cipher } from "@effect-gossip/core/transport/Cipher"
 import * as Cause from "effect/Cause"
@@ -358,9 +359,11 @@ const at = (millis: number): string => `${millis / 1000} s after the start of vi
  * @category errors
  * @since 0.1.0
  */
-export class Stuck extends Schema.TaggedError<Stuck>()("Stuck", {
-  elapsed: Schema.Finite
-}) {
+export class Stuck extends printableError(
+  Schema.TaggedError<Stuck>()("Stuck", {
+    elapsed: Schema.Finite
+  })
+) {
   override get message() {
     return `the program is stuck ${at(this.elapsed)}: no fiber is ready and no timer is set. It waits for the host ` +
       "(a socket, a file, an event), which does not run during virtual time, or for a Deferred, Queue or lock that no " +
@@ -374,9 +377,11 @@ export class Stuck extends Schema.TaggedError<Stuck>()("Stuck", {
  * @category errors
  * @since 0.1.0
  */
-export class NotFinished extends Schema.TaggedError<NotFinished>()("NotFinished", {
-  atMost: Schema.Finite
-}) {
+export class NotFinished extends printableError(
+  Schema.TaggedError<NotFinished>()("NotFinished", {
+    atMost: Schema.Finite
+  })
+) {
   override get message() {
     return `the program has not finished after ${this.atMost / 1000} s of virtual time: ` +
       "it waits forever while other fibers keep running, or it needs a larger `atMost`"
@@ -389,10 +394,12 @@ export class NotFinished extends Schema.TaggedError<NotFinished>()("NotFinished"
  * @category errors
  * @since 0.1.0
  */
-export class NotReached extends Schema.TaggedError<NotReached>()("NotReached", {
-  atMost: Schema.Finite,
-  elapsed: Schema.Finite
-}) {
+export class NotReached extends printableError(
+  Schema.TaggedError<NotReached>()("NotReached", {
+    atMost: Schema.Finite,
+    elapsed: Schema.Finite
+  })
+) {
   override get message() {
     return `the condition did not hold within ${this.atMost / 1000} s of virtual time (${at(this.elapsed)})`
   }
@@ -404,10 +411,12 @@ export class NotReached extends Schema.TaggedError<NotReached>()("NotReached", {
  * @category errors
  * @since 0.1.0
  */
-export class Livelock extends Schema.TaggedError<Livelock>()("Livelock", {
-  elapsed: Schema.Finite,
-  limit: Schema.Finite
-}) {
+export class Livelock extends printableError(
+  Schema.TaggedError<Livelock>()("Livelock", {
+    elapsed: Schema.Finite,
+    limit: Schema.Finite
+  })
+) {
   override get message() {
     return `more than ${this.limit} tasks ran ${at(this.elapsed)} without advancing time: a loop never sleeps, or ` +
       "sleeps for 0 ms (if all tasks are necessary, let the loop sleep now and then. `VirtualTime` also has the " +
@@ -421,10 +430,12 @@ export class Livelock extends Schema.TaggedError<Livelock>()("Livelock", {
  * @category errors
  * @since 0.1.0
  */
-export class HostAccess extends Schema.TaggedError<HostAccess>()("HostAccess", {
-  api: Schema.String,
-  instead: Schema.String
-}) {
+export class HostAccess extends printableError(
+  Schema.TaggedError<HostAccess>()("HostAccess", {
+    api: Schema.String,
+    instead: Schema.String
+  })
+) {
   override get message() {
     return `the program used ${this.api}, whose result differs between runs: use ${this.instead} ` +
       "(or set `hostAccess: \"allow\"` if the run does not depend on the result)"
@@ -437,10 +448,12 @@ export class HostAccess extends Schema.TaggedError<HostAccess>()("HostAccess", {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidArgument extends Schema.TaggedError<InvalidArgument>()("InvalidArgument", {
-  argument: Schema.String,
-  problem: Schema.String
-}) {
+export class InvalidArgument extends printableError(
+  Schema.TaggedError<InvalidArgument>()("InvalidArgument", {
+    argument: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `${this.argument}: ${this.problem}`
   }
@@ -473,9 +486,11 @@ export type VirtualTimeErrorReason = typeof VirtualTimeErrorReason.Type
  * @category errors
  * @since 0.1.0
  */
-export class VirtualTimeError extends Schema.TaggedError<VirtualTimeError>()("VirtualTimeError", {
-  reason: VirtualTimeErrorReason
-}) {
+export class VirtualTimeError extends printableError(
+  Schema.TaggedError<VirtualTimeError>()("VirtualTimeError", {
+    reason: VirtualTimeErrorReason
+  })
+) {
   override get message() {
     return this.reason.message
   }

@@ -6,6 +6,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import { printableError } from "../internal/printableError.ts"
 
 /**
  * The payload is larger than `maxPayloadSize`. Nothing was published.
@@ -13,12 +14,14 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class PayloadTooLarge extends Schema.TaggedError<PayloadTooLarge>()("PayloadTooLarge", {
-  /** The actual size in bytes. */
-  size: Schema.Int,
-  /** The maximum allowed size in bytes. */
-  limit: Schema.Int
-}) {
+export class PayloadTooLarge extends printableError(
+  Schema.TaggedError<PayloadTooLarge>()("PayloadTooLarge", {
+    /** The actual size in bytes. */
+    size: Schema.Int,
+    /** The maximum allowed size in bytes. */
+    limit: Schema.Int
+  })
+) {
   override get message() {
     return `a payload of ${this.size} bytes is above the limit of ${this.limit} bytes: publish a reference to the data. ` +
       "With Effect, you can also raise the options `broadcast.maxPayloadSize` and `maxRequestSize` at all nodes"
@@ -31,11 +34,13 @@ export class PayloadTooLarge extends Schema.TaggedError<PayloadTooLarge>()("Payl
  * @category errors
  * @since 0.1.0
  */
-export class PublishQueueFull extends Schema.TaggedError<PublishQueueFull>()("PublishQueueFull", {
-  topic: Schema.String,
-  /** The value of `maxQueuedBytes`. */
-  limit: Schema.Int
-}) {
+export class PublishQueueFull extends printableError(
+  Schema.TaggedError<PublishQueueFull>()("PublishQueueFull", {
+    topic: Schema.String,
+    /** The value of `maxQueuedBytes`. */
+    limit: Schema.Int
+  })
+) {
   override get message() {
     return `could not publish on topic ${this.topic}, because the waiting messages have reached the limit of ${this.limit} bytes (broadcast.maxQueuedBytes): await each call, or use a bounded concurrency, such as 256 calls at a time`
   }
@@ -47,9 +52,11 @@ export class PublishQueueFull extends Schema.TaggedError<PublishQueueFull>()("Pu
  * @category errors
  * @since 0.1.0
  */
-export class TopicTaken extends Schema.TaggedError<TopicTaken>()("TopicTaken", {
-  topic: Schema.String
-}) {
+export class TopicTaken extends printableError(
+  Schema.TaggedError<TopicTaken>()("TopicTaken", {
+    topic: Schema.String
+  })
+) {
   override get message() {
     return `this node already has a topic ${JSON.stringify(this.topic)}: give each topic its own name`
   }
@@ -61,10 +68,12 @@ export class TopicTaken extends Schema.TaggedError<TopicTaken>()("TopicTaken", {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidPayload extends Schema.TaggedError<InvalidPayload>()("InvalidPayload", {
-  topic: Schema.String,
-  problem: Schema.String
-}) {
+export class InvalidPayload extends printableError(
+  Schema.TaggedError<InvalidPayload>()("InvalidPayload", {
+    topic: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the schema of topic ${this.topic} rejects the payload: ${this.problem}`
   }
@@ -85,7 +94,7 @@ export type BroadcastErrorReason = PayloadTooLarge | PublishQueueFull | TopicTak
  * @since 0.1.0
  */
 export class BroadcastError<R extends BroadcastErrorReason = BroadcastErrorReason>
-  extends Data.TaggedError("BroadcastError")<{ readonly reason: R }>
+  extends printableError(Data.TaggedError("BroadcastError"))<{ readonly reason: R }>
 {
   override get message() {
     return this.reason.message

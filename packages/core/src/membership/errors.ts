@@ -6,6 +6,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import { printableError } from "../internal/printableError.ts"
 
 /**
  * The list of seeds is empty, so the node did not contact any other node.
@@ -13,7 +14,7 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class NoSeeds extends Schema.TaggedError<NoSeeds>()("NoSeeds", {}) {
+export class NoSeeds extends printableError(Schema.TaggedError<NoSeeds>()("NoSeeds", {})) {
   override get message() {
     return "no seeds are given: name at least one node of the cluster to join, as host:port"
   }
@@ -25,9 +26,11 @@ export class NoSeeds extends Schema.TaggedError<NoSeeds>()("NoSeeds", {}) {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidSeed extends Schema.TaggedError<InvalidSeed>()("InvalidSeed", {
-  seed: Schema.String
-}) {
+export class InvalidSeed extends printableError(
+  Schema.TaggedError<InvalidSeed>()("InvalidSeed", {
+    seed: Schema.String
+  })
+) {
   override get message() {
     return `${JSON.stringify(this.seed)} is not an address: write a seed as host:port, for example 10.0.0.1:7946`
   }
@@ -39,9 +42,11 @@ export class InvalidSeed extends Schema.TaggedError<InvalidSeed>()("InvalidSeed"
  * @category errors
  * @since 0.1.0
  */
-export class NoSeedAnswered extends Schema.TaggedError<NoSeedAnswered>()("NoSeedAnswered", {
-  failures: Schema.Array(Schema.Struct({ seed: Schema.String, problem: Schema.String }))
-}) {
+export class NoSeedAnswered extends printableError(
+  Schema.TaggedError<NoSeedAnswered>()("NoSeedAnswered", {
+    failures: Schema.Array(Schema.Struct({ seed: Schema.String, problem: Schema.String }))
+  })
+) {
   override get message() {
     return `no seed answered: ${this.failures.map(({ problem, seed }) => `${seed} (${problem})`).join(", ")}`
   }
@@ -53,10 +58,12 @@ export class NoSeedAnswered extends Schema.TaggedError<NoSeedAnswered>()("NoSeed
  * @category errors
  * @since 0.1.0
  */
-export class MemberIsLive extends Schema.TaggedError<MemberIsLive>()("MemberIsLive", {
-  id: Schema.String,
-  address: Schema.String
-}) {
+export class MemberIsLive extends printableError(
+  Schema.TaggedError<MemberIsLive>()("MemberIsLive", {
+    id: Schema.String,
+    address: Schema.String
+  })
+) {
   override get message() {
     return `${this.id} at ${this.address} is alive: stop it first, and forget it when it is dead`
   }
@@ -68,9 +75,11 @@ export class MemberIsLive extends Schema.TaggedError<MemberIsLive>()("MemberIsLi
  * @category errors
  * @since 0.1.0
  */
-export class UnknownMember extends Schema.TaggedError<UnknownMember>()("UnknownMember", {
-  id: Schema.String
-}) {
+export class UnknownMember extends printableError(
+  Schema.TaggedError<UnknownMember>()("UnknownMember", {
+    id: Schema.String
+  })
+) {
   override get message() {
     return `no member has the name ${JSON.stringify(this.id)}: Membership.members lists all names`
   }
@@ -82,14 +91,16 @@ export class UnknownMember extends Schema.TaggedError<UnknownMember>()("UnknownM
  * @category errors
  * @since 0.1.0
  */
-export class MetadataTooLarge extends Schema.TaggedError<MetadataTooLarge>()("MetadataTooLarge", {
-  /** Id of the section that was changed. */
-  section: Schema.String,
-  /** Total size of all metadata sections in bytes. */
-  size: Schema.Int,
-  /** The maximum allowed size in bytes. */
-  limit: Schema.Int
-}) {
+export class MetadataTooLarge extends printableError(
+  Schema.TaggedError<MetadataTooLarge>()("MetadataTooLarge", {
+    /** Id of the section that was changed. */
+    section: Schema.String,
+    /** Total size of all metadata sections in bytes. */
+    size: Schema.Int,
+    /** The maximum allowed size in bytes. */
+    limit: Schema.Int
+  })
+) {
   override get message() {
     return `with the section "${this.section}", the metadata take ${this.size} bytes, above the limit of ${this.limit} bytes: use a replicated map for larger data`
   }
@@ -101,9 +112,11 @@ export class MetadataTooLarge extends Schema.TaggedError<MetadataTooLarge>()("Me
  * @category errors
  * @since 0.1.0
  */
-export class InvalidMetadata extends Schema.TaggedError<InvalidMetadata>()("InvalidMetadata", {
-  problem: Schema.String
-}) {
+export class InvalidMetadata extends printableError(
+  Schema.TaggedError<InvalidMetadata>()("InvalidMetadata", {
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the schema rejects the metadata: ${this.problem}`
   }
@@ -131,7 +144,7 @@ export type MembershipErrorReason =
  * @since 0.1.0
  */
 export class MembershipError<R extends MembershipErrorReason = MembershipErrorReason>
-  extends Data.TaggedError("MembershipError")<{ readonly reason: R }>
+  extends printableError(Data.TaggedError("MembershipError"))<{ readonly reason: R }>
 {
   override get message() {
     return this.reason.message

@@ -7,6 +7,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import { printableError } from "../internal/printableError.ts"
 
 /**
  * Other machines can reach the node, but it has neither a cluster key nor TLS.
@@ -14,11 +15,13 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class Unprotected extends Schema.TaggedError<Unprotected>()("Unprotected", {
-  address: Schema.String,
-  /** Whether the transport comes from `Transport.fromMessages`. */
-  isChannel: Schema.optional(Schema.Boolean)
-}) {
+export class Unprotected extends printableError(
+  Schema.TaggedError<Unprotected>()("Unprotected", {
+    address: Schema.String,
+    /** Whether the transport comes from `Transport.fromMessages`. */
+    isChannel: Schema.optional(Schema.Boolean)
+  })
+) {
   override get message() {
     const problem = `anyone on the network could control the node at ${this.address}`
     const setKey = `set the option keys (GOSSIP_KEYS) to the output of "openssl rand -base64 32"`
@@ -34,7 +37,9 @@ export class Unprotected extends Schema.TaggedError<Unprotected>()("Unprotected"
  * @category errors
  * @since 0.1.0
  */
-export class PurposeTaken extends Schema.TaggedError<PurposeTaken>()("PurposeTaken", { purpose: Schema.String }) {
+export class PurposeTaken
+  extends printableError(Schema.TaggedError<PurposeTaken>()("PurposeTaken", { purpose: Schema.String }))
+{
   override get message() {
     return `this node already serves connections for ${this.purpose}. Choose another purpose`
   }
@@ -55,7 +60,7 @@ export type NodeErrorReason = Unprotected | PurposeTaken
  * @since 0.1.0
  */
 export class NodeError<R extends NodeErrorReason = NodeErrorReason>
-  extends Data.TaggedError("NodeError")<{ readonly reason: R }>
+  extends printableError(Data.TaggedError("NodeError"))<{ readonly reason: R }>
 {
   override get message() {
     return this.reason.message

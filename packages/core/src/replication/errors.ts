@@ -9,6 +9,7 @@ import * as Schema from "effect/Schema"
 import { describe } from "../internal/causes.ts"
 import type { Broken, Ended, GossipError } from "../internal/errors.ts"
 import { describeReadable, storeVersion } from "../internal/formatVersion.ts"
+import { printableError } from "../internal/printableError.ts"
 
 /**
  * The node already has a map or CRDT with this name.
@@ -16,9 +17,11 @@ import { describeReadable, storeVersion } from "../internal/formatVersion.ts"
  * @category errors
  * @since 0.1.0
  */
-export class CollectionTaken extends Schema.TaggedError<CollectionTaken>()("CollectionTaken", {
-  collection: Schema.String
-}) {
+export class CollectionTaken extends printableError(
+  Schema.TaggedError<CollectionTaken>()("CollectionTaken", {
+    collection: Schema.String
+  })
+) {
   override get message() {
     return `this node already replicates ${
       JSON.stringify(this.collection)
@@ -33,10 +36,12 @@ export class CollectionTaken extends Schema.TaggedError<CollectionTaken>()("Coll
  * @category errors
  * @since 0.1.0
  */
-export class CollectionRefused extends Schema.TaggedError<CollectionRefused>()("CollectionRefused", {
-  collection: Schema.String,
-  problem: Schema.String
-}) {
+export class CollectionRefused extends printableError(
+  Schema.TaggedError<CollectionRefused>()("CollectionRefused", {
+    collection: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `${this.collection} cannot be opened: ${this.problem}`
   }
@@ -48,9 +53,11 @@ export class CollectionRefused extends Schema.TaggedError<CollectionRefused>()("
  * @category errors
  * @since 0.1.0
  */
-export class CollectionClosed extends Schema.TaggedError<CollectionClosed>()("CollectionClosed", {
-  collection: Schema.String
-}) {
+export class CollectionClosed extends printableError(
+  Schema.TaggedError<CollectionClosed>()("CollectionClosed", {
+    collection: Schema.String
+  })
+) {
   override get message() {
     return `${this.collection} was closed`
   }
@@ -62,14 +69,16 @@ export class CollectionClosed extends Schema.TaggedError<CollectionClosed>()("Co
  * @category errors
  * @since 0.1.0
  */
-export class EntryTooLarge extends Schema.TaggedError<EntryTooLarge>()("EntryTooLarge", {
-  collection: Schema.String,
-  what: Schema.Literals(["key", "value"]),
-  /** The actual size in bytes. */
-  size: Schema.Int,
-  /** The maximum allowed size in bytes. */
-  limit: Schema.Int
-}) {
+export class EntryTooLarge extends printableError(
+  Schema.TaggedError<EntryTooLarge>()("EntryTooLarge", {
+    collection: Schema.String,
+    what: Schema.Literals(["key", "value"]),
+    /** The actual size in bytes. */
+    size: Schema.Int,
+    /** The maximum allowed size in bytes. */
+    limit: Schema.Int
+  })
+) {
   override get message() {
     const option = this.what === "key" ? "maxKeySize" : "maxValueSize"
     return `a ${this.what} of ${this.size} bytes is above the limit of ${this.limit} bytes of ${this.collection}: store the data elsewhere. ` +
@@ -83,11 +92,13 @@ export class EntryTooLarge extends Schema.TaggedError<EntryTooLarge>()("EntryToo
  * @category errors
  * @since 0.1.0
  */
-export class ReplicaFull extends Schema.TaggedError<ReplicaFull>()("ReplicaFull", {
-  collection: Schema.String,
-  what: Schema.Literals(["keys", "bytes"]),
-  limit: Schema.Int
-}) {
+export class ReplicaFull extends printableError(
+  Schema.TaggedError<ReplicaFull>()("ReplicaFull", {
+    collection: Schema.String,
+    what: Schema.Literals(["keys", "bytes"]),
+    limit: Schema.Int
+  })
+) {
   override get message() {
     const option = this.what === "keys" ? "maxKeys (for presence, maxEntries)" : "maxBytes"
     return `${this.collection} has reached its limit of ${this.limit} ${this.what}: delete entries that are no longer needed. ` +
@@ -101,10 +112,12 @@ export class ReplicaFull extends Schema.TaggedError<ReplicaFull>()("ReplicaFull"
  * @category errors
  * @since 0.1.0
  */
-export class UpdateFailed extends Schema.TaggedError<UpdateFailed>()("UpdateFailed", {
-  collection: Schema.String,
-  cause: Schema.Defect()
-}) {
+export class UpdateFailed extends printableError(
+  Schema.TaggedError<UpdateFailed>()("UpdateFailed", {
+    collection: Schema.String,
+    cause: Schema.Defect()
+  })
+) {
   override get message() {
     return `an update of ${this.collection} failed: ${describe(this.cause)}`
   }
@@ -139,15 +152,17 @@ const explanations = { Behind: "", NotHeld: " (it has not opened it)", Refusing:
  * @category errors
  * @since 0.1.0
  */
-export class NotStable extends Schema.TaggedError<NotStable>()("NotStable", {
-  collection: Schema.String,
-  /** The timeout in milliseconds. */
-  timeout: Schema.Number,
-  /** Number of live members that may lack the write. Undefined if the number is unknown. */
-  count: Schema.UndefinedOr(Schema.Int),
-  /** A sample of the members that may lack the write. */
-  lagging: Schema.Array(LaggingMember)
-}) {
+export class NotStable extends printableError(
+  Schema.TaggedError<NotStable>()("NotStable", {
+    collection: Schema.String,
+    /** The timeout in milliseconds. */
+    timeout: Schema.Number,
+    /** Number of live members that may lack the write. Undefined if the number is unknown. */
+    count: Schema.UndefinedOr(Schema.Int),
+    /** A sample of the members that may lack the write. */
+    lagging: Schema.Array(LaggingMember)
+  })
+) {
   override get message() {
     const { count = 0, lagging } = this
     const names = lagging.map(({ node, why }) => `${node}${explanations[why]}`)
@@ -166,15 +181,17 @@ export class NotStable extends Schema.TaggedError<NotStable>()("NotStable", {
  * @category errors
  * @since 0.1.0
  */
-export class NotSynced extends Schema.TaggedError<NotSynced>()("NotSynced", {
-  collection: Schema.String,
-  /**
-   * `Refused`: a seed node that is ready refuses this node, `Discovery` keeps failing, or other nodes of the cluster
-   * are running but this node cannot reach them. `Stalled`: the transfer makes no progress.
-   */
-  kind: Schema.Literals(["Refused", "Stalled"]),
-  problem: Schema.String
-}) {
+export class NotSynced extends printableError(
+  Schema.TaggedError<NotSynced>()("NotSynced", {
+    collection: Schema.String,
+    /**
+     * `Refused`: a seed node that is ready refuses this node, `Discovery` keeps failing, or other nodes of the cluster
+     * are running but this node cannot reach them. `Stalled`: the transfer makes no progress.
+     */
+    kind: Schema.Literals(["Refused", "Stalled"]),
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `${this.collection} is not synced: ${this.problem}`
   }
@@ -186,10 +203,12 @@ export class NotSynced extends Schema.TaggedError<NotSynced>()("NotSynced", {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidKey extends Schema.TaggedError<InvalidKey>()("InvalidKey", {
-  map: Schema.String,
-  problem: Schema.String
-}) {
+export class InvalidKey extends printableError(
+  Schema.TaggedError<InvalidKey>()("InvalidKey", {
+    map: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the schema of ${this.map} rejects the key: ${this.problem}`
   }
@@ -201,10 +220,12 @@ export class InvalidKey extends Schema.TaggedError<InvalidKey>()("InvalidKey", {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidValue extends Schema.TaggedError<InvalidValue>()("InvalidValue", {
-  map: Schema.String,
-  problem: Schema.String
-}) {
+export class InvalidValue extends printableError(
+  Schema.TaggedError<InvalidValue>()("InvalidValue", {
+    map: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the schema of ${this.map} rejects the value: ${this.problem}`
   }
@@ -217,12 +238,14 @@ export class InvalidValue extends Schema.TaggedError<InvalidValue>()("InvalidVal
  * @category errors
  * @since 0.1.0
  */
-export class UnreadableEntry extends Schema.TaggedError<UnreadableEntry>()("UnreadableEntry", {
-  map: Schema.String,
-  /** The key as text. */
-  key: Schema.String,
-  problem: Schema.String
-}) {
+export class UnreadableEntry extends printableError(
+  Schema.TaggedError<UnreadableEntry>()("UnreadableEntry", {
+    map: Schema.String,
+    /** The key as text. */
+    key: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the schema of ${this.map} cannot read the entry of ${this.key}: ${this.problem}. Make the schema read old and new values, or replace or delete the entry with overwriteUnreadable`
   }
@@ -235,13 +258,15 @@ export class UnreadableEntry extends Schema.TaggedError<UnreadableEntry>()("Unre
  * @category errors
  * @since 0.1.0
  */
-export class UnreadableState extends Schema.TaggedError<UnreadableState>()("UnreadableState", {
-  crdt: Schema.String,
-  /** Number of writes that cannot be read. */
-  count: Schema.Int,
-  /** The reason why the first unreadable write could not be decoded. */
-  problem: Schema.String
-}) {
+export class UnreadableState extends printableError(
+  Schema.TaggedError<UnreadableState>()("UnreadableState", {
+    crdt: Schema.String,
+    /** Number of writes that cannot be read. */
+    count: Schema.Int,
+    /** The reason why the first unreadable write could not be decoded. */
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the schema of ${this.crdt} cannot read ${this.count} of its values: ${this.problem}. Make the schema read old and new values, or replace them with overwriteUnreadable`
   }
@@ -253,9 +278,11 @@ export class UnreadableState extends Schema.TaggedError<UnreadableState>()("Unre
  * @category errors
  * @since 0.1.0
  */
-export class CounterOverflow extends Schema.TaggedError<CounterOverflow>()("CounterOverflow", {
-  crdt: Schema.String
-}) {
+export class CounterOverflow extends printableError(
+  Schema.TaggedError<CounterOverflow>()("CounterOverflow", {
+    crdt: Schema.String
+  })
+) {
   override get message() {
     return `${this.crdt} would be above 2^53 - 1: count in larger units, or start a counter with another name`
   }
@@ -273,7 +300,7 @@ const storeFields = {
  * @category errors
  * @since 0.1.0
  */
-export class StoreFailed extends Schema.TaggedError<StoreFailed>()("StoreFailed", storeFields) {
+export class StoreFailed extends printableError(Schema.TaggedError<StoreFailed>()("StoreFailed", storeFields)) {
   override get message() {
     return `the store of ${this.collection} failed to ${this.operation}: ${describe(this.cause)}`
   }
@@ -286,7 +313,7 @@ export class StoreFailed extends Schema.TaggedError<StoreFailed>()("StoreFailed"
  * @category errors
  * @since 0.1.0
  */
-export class StoreFull extends Schema.TaggedError<StoreFull>()("StoreFull", storeFields) {
+export class StoreFull extends printableError(Schema.TaggedError<StoreFull>()("StoreFull", storeFields)) {
   override get message() {
     return `no space is left to store ${this.collection} (${
       describe(this.cause)
@@ -300,7 +327,7 @@ export class StoreFull extends Schema.TaggedError<StoreFull>()("StoreFull", stor
  * @category errors
  * @since 0.1.0
  */
-export class StoreInUse extends Schema.TaggedError<StoreInUse>()("StoreInUse", storeFields) {
+export class StoreInUse extends printableError(Schema.TaggedError<StoreInUse>()("StoreInUse", storeFields)) {
   override get message() {
     return `the store of ${this.collection} is in use (${
       describe(this.cause)
@@ -337,10 +364,12 @@ export type Loss = typeof Loss.Type
  * @category errors
  * @since 0.1.0
  */
-export class StoreDamaged extends Schema.TaggedError<StoreDamaged>()("StoreDamaged", {
-  collection: Schema.String,
-  losses: Schema.Array(Loss)
-}) {
+export class StoreDamaged extends printableError(
+  Schema.TaggedError<StoreDamaged>()("StoreDamaged", {
+    collection: Schema.String,
+    losses: Schema.Array(Loss)
+  })
+) {
   override get message() {
     const losses = this.losses.map(({ piece, problem }) => `${piece}: ${problem}`).join("; ")
     return `the stored data of ${this.collection} are damaged (${losses}): restore a backup, or set onDamage to "recover" (GOSSIP_ON_DAMAGE=recover) to open the intact data`
@@ -354,13 +383,15 @@ export class StoreDamaged extends Schema.TaggedError<StoreDamaged>()("StoreDamag
  * @category errors
  * @since 0.1.0
  */
-export class StoreVersionUnknown extends Schema.TaggedError<StoreVersionUnknown>()("StoreVersionUnknown", {
-  collection: Schema.String,
-  /** The name of the file or the key. */
-  piece: Schema.String,
-  /** The format version of the stored data. */
-  version: Schema.Int
-}) {
+export class StoreVersionUnknown extends printableError(
+  Schema.TaggedError<StoreVersionUnknown>()("StoreVersionUnknown", {
+    collection: Schema.String,
+    /** The name of the file or the key. */
+    piece: Schema.String,
+    /** The format version of the stored data. */
+    version: Schema.Int
+  })
+) {
   override get message() {
     const wanted = this.version > storeVersion.newest ? "a newer" : "an older"
     return `the stored data of ${this.collection} have version ${this.version} (${this.piece}), and this release reads ${
@@ -414,7 +445,7 @@ export type ReplicationErrorReason =
  * @since 0.1.0
  */
 export class ReplicationError<R extends ReplicationErrorReason = ReplicationErrorReason>
-  extends Data.TaggedError("ReplicationError")<{ readonly reason: R }>
+  extends printableError(Data.TaggedError("ReplicationError"))<{ readonly reason: R }>
 {
   override get message() {
     return this.reason.message

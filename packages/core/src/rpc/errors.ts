@@ -6,6 +6,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import { printableError } from "../internal/printableError.ts"
 
 /**
  * The member has not executed the call, because the node could not open a connection to it, or because its server is
@@ -14,10 +15,12 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class NotCalled extends Schema.TaggedError<NotCalled>()("NotCalled", {
-  id: Schema.String,
-  problem: Schema.String
-}) {
+export class NotCalled extends printableError(
+  Schema.TaggedError<NotCalled>()("NotCalled", {
+    id: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the member ${JSON.stringify(this.id)} was not called: ${this.problem}`
   }
@@ -29,9 +32,11 @@ export class NotCalled extends Schema.TaggedError<NotCalled>()("NotCalled", {
  * @category errors
  * @since 0.1.0
  */
-export class EndpointTaken extends Schema.TaggedError<EndpointTaken>()("EndpointTaken", {
-  endpoint: Schema.String
-}) {
+export class EndpointTaken extends printableError(
+  Schema.TaggedError<EndpointTaken>()("EndpointTaken", {
+    endpoint: Schema.String
+  })
+) {
   override get message() {
     return `this node already serves the endpoint ${
       JSON.stringify(this.endpoint)
@@ -54,7 +59,7 @@ export type MemberRpcErrorReason = NotCalled | EndpointTaken
  * @since 0.1.0
  */
 export class MemberRpcError<R extends MemberRpcErrorReason = MemberRpcErrorReason>
-  extends Data.TaggedError("MemberRpcError")<{ readonly reason: R }>
+  extends printableError(Data.TaggedError("MemberRpcError"))<{ readonly reason: R }>
 {
   override get message() {
     return this.reason.message

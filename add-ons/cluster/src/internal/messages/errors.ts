@@ -1,4 +1,5 @@
 /** The reasons for which a call to a durable entity can fail, apart from the errors of its RPC. */
+import { printableError } from "@effect-gossip/core/AddOn"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import * as Schema from "effect/Schema"
 
@@ -14,11 +15,13 @@ const entity = Schema.String
  * @category errors
  * @since 0.1.0
  */
-export class Unreadable extends Schema.TaggedError<Unreadable>()("Unreadable", {
-  entity,
-  part: Schema.Literals(["row", "state", "timer", "event", "reply"]),
-  problem: Schema.String
-}) {
+export class Unreadable extends printableError(
+  Schema.TaggedError<Unreadable>()("Unreadable", {
+    entity,
+    part: Schema.Literals(["row", "state", "timer", "event", "reply"]),
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `the stored ${this.part} of ${this.entity} does not decode: ${this.problem}. ` +
       "If its schema has changed, add a migration. In development, you can reset the data instead"
@@ -32,13 +35,15 @@ export class Unreadable extends Schema.TaggedError<Unreadable>()("Unreadable", {
  * @category errors
  * @since 0.1.0
  */
-export class NewerVersion extends Schema.TaggedError<NewerVersion>()("NewerVersion", {
-  entity,
-  part: Schema.Literals(["state", "timer", "event"]),
-  version: Schema.Int,
-  /** The highest version that this process knows. */
-  known: Schema.Int
-}) {
+export class NewerVersion extends printableError(
+  Schema.TaggedError<NewerVersion>()("NewerVersion", {
+    entity,
+    part: Schema.Literals(["state", "timer", "event"]),
+    version: Schema.Int,
+    /** The highest version that this process knows. */
+    known: Schema.Int
+  })
+) {
   override get message() {
     return `the stored ${this.part} of ${this.entity} has version ${this.version}, but this process only knows ` +
       `version ${this.known}: deploy the newer code`
@@ -52,12 +57,14 @@ export class NewerVersion extends Schema.TaggedError<NewerVersion>()("NewerVersi
  * @category errors
  * @since 0.1.0
  */
-export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
-  entity,
-  part: Schema.Literals(["state", "event", "id"]),
-  size: Schema.Int,
-  limit: Schema.Int
-}) {
+export class TooLarge extends printableError(
+  Schema.TaggedError<TooLarge>()("TooLarge", {
+    entity,
+    part: Schema.Literals(["state", "event", "id"]),
+    size: Schema.Int,
+    limit: Schema.Int
+  })
+) {
   override get message() {
     return `the ${this.part} of ${this.entity} has ${this.size} bytes, but the limit is ${this.limit}`
   }
@@ -73,7 +80,9 @@ export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
  * @category errors
  * @since 0.1.0
  */
-export class KeyReused extends Schema.TaggedError<KeyReused>()("KeyReused", { entity, key: Schema.String }) {
+export class KeyReused
+  extends printableError(Schema.TaggedError<KeyReused>()("KeyReused", { entity, key: Schema.String }))
+{
   override get message() {
     return `${this.entity} has seen the idempotency key ${this.key} with another RPC or payload: ` +
       "use a new key for each request"
@@ -94,16 +103,18 @@ const expiries = {
  * @category errors
  * @since 0.1.0
  */
-export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired", {
-  entity,
-  /**
-   * - `Forgotten`: the repeat is older than `callRetention`, or the entity has not kept the reply.
-   * - `Busy`: the repeat has waited for the entity's other handlers for longer than `timeout`.
-   * - `Fatal`: two runners have died while they had the call, so the call may have killed them. A long stall counts
-   *   as a death, and so does a runner that the caller can no longer reach. An outage of the store does not count.
-   */
-  kind: Schema.Literals(["Forgotten", "Busy", "Fatal"])
-}) {
+export class CallExpired extends printableError(
+  Schema.TaggedError<CallExpired>()("CallExpired", {
+    entity,
+    /**
+     * - `Forgotten`: the repeat is older than `callRetention`, or the entity has not kept the reply.
+     * - `Busy`: the repeat has waited for the entity's other handlers for longer than `timeout`.
+     * - `Fatal`: two runners have died while they had the call, so the call may have killed them. A long stall counts
+     *   as a death, and so does a runner that the caller can no longer reach. An outage of the store does not count.
+     */
+    kind: Schema.Literals(["Forgotten", "Busy", "Fatal"])
+  })
+) {
   override get message() {
     return `the result of a repeated call to ${this.entity} is unknown, because ${expiries[this.kind]}`
   }
@@ -117,7 +128,9 @@ export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired"
  * @category errors
  * @since 0.1.0
  */
-export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("StoreUnavailable", { entity }) {
+export class StoreUnavailable
+  extends printableError(Schema.TaggedError<StoreUnavailable>()("StoreUnavailable", { entity }))
+{
   override get message() {
     return `the result of the call to ${this.entity} is unknown, because its store or its runner is not available`
   }
@@ -130,7 +143,7 @@ export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("St
  * @category errors
  * @since 0.1.0
  */
-export class Overloaded extends Schema.TaggedError<Overloaded>()("Overloaded", { entity }) {
+export class Overloaded extends printableError(Schema.TaggedError<Overloaded>()("Overloaded", { entity })) {
   override get message() {
     return `${this.entity} has refused a call, because too many changes wait for the entity store`
   }
@@ -143,7 +156,7 @@ export class Overloaded extends Schema.TaggedError<Overloaded>()("Overloaded", {
  * @category errors
  * @since 0.1.0
  */
-export class EntityBusy extends Schema.TaggedError<EntityBusy>()("EntityBusy", { entity }) {
+export class EntityBusy extends printableError(Schema.TaggedError<EntityBusy>()("EntityBusy", { entity })) {
   override get message() {
     return `a call has waited too long for other handlers of ${this.entity}. ` +
       "Move slow work, and calls to other entities, into timers"

@@ -9,6 +9,7 @@
  * - The runner cannot decode the request. The runner replaces this defect (see `runner/undecodableRequests.ts`).
  * - The runner cannot encode the reply. So this is the only case in which the defect arrives from another process.
  */
+import { printableError } from "@effect-gossip/core/AddOn"
 import * as Cause from "effect/Cause"
 import * as ClusterError from "effect/cluster/ClusterError"
 import type { EntityAddress } from "effect/cluster/EntityAddress"
@@ -74,25 +75,30 @@ export const explainReply = <R extends Rpc.Any>(reply: Reply.Reply<R>, request: 
   return dieWith(reply, new Error(text, { cause: defect }))
 }
 
+const PersistenceError = printableError(ClusterError.PersistenceError)
+const MailboxFull = printableError(ClusterError.MailboxFull)
+const AlreadyProcessingMessage = printableError(ClusterError.AlreadyProcessingMessage)
+const EntityNotAssignedToRunner = printableError(ClusterError.EntityNotAssignedToRunner)
+
 /** Adds a message to an error of Effect Cluster. Returns a copy, because several calls can share one error. */
 const explainError = (error: unknown, call: string): Error | undefined => {
   const withCause = (copy: Error, cause: string) =>
     Object.assign(copy, { message: `the call ${call} has failed: ${cause}` })
   if (error instanceof ClusterError.PersistenceError) {
-    return withCause(new ClusterError.PersistenceError({ cause: error.cause }), messageOf(error.cause))
+    return withCause(new PersistenceError({ cause: error.cause }), messageOf(error.cause))
   }
   if (error instanceof ClusterError.MailboxFull) {
     const cause = "the entity has too many open calls, or its runner has too many entities. " +
       "Raise mailboxCapacity in the options of the entity's toLayer, or maxResidentEntities in the shardingConfig of " +
       "GossipCluster.layer"
-    return withCause(new ClusterError.MailboxFull({ address: error.address }), cause)
+    return withCause(new MailboxFull({ address: error.address }), cause)
   }
   if (error instanceof ClusterError.AlreadyProcessingMessage) {
-    const copy = new ClusterError.AlreadyProcessingMessage({ address: error.address, envelopeId: error.envelopeId })
+    const copy = new AlreadyProcessingMessage({ address: error.address, envelopeId: error.envelopeId })
     return withCause(copy, "the entity is still handling an earlier attempt of this call")
   }
   if (error instanceof ClusterError.EntityNotAssignedToRunner) {
-    const copy = new ClusterError.EntityNotAssignedToRunner({ address: error.address })
+    const copy = new EntityNotAssignedToRunner({ address: error.address })
     return withCause(copy, "no runner has accepted it, for example because this process is stopping")
   }
   return undefined

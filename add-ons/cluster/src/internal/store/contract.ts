@@ -2,8 +2,8 @@
  * The interface that a store of durable entities implements. `EntityStore.ts` exports it, and states the rules that
  * hold for all operations.
  */
+import { describeError, printableError } from "@effect-gossip/core/AddOn"
 import type * as Effect from "effect/Effect"
-import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
 
 // -----------------------------------------------------------------------------
@@ -175,15 +175,16 @@ export interface Summary {
  * @category errors
  * @since 0.1.0
  */
-export class EntityStoreError extends Schema.TaggedError<EntityStoreError>()("EntityStoreError", {
-  operation: Schema.Literals(["open", "claim", "write", "receipts", "events", "due", "list", "collect", "inspect"]),
-  cause: Schema.Defect(),
-  /** Whether the database has refused the data of a batch, for example by a constraint. The caller then splits the batch. */
-  isRejected: Schema.optional(Schema.Boolean)
-}) {
+export class EntityStoreError extends printableError(
+  Schema.TaggedError<EntityStoreError>()("EntityStoreError", {
+    operation: Schema.Literals(["open", "claim", "write", "receipts", "events", "due", "list", "collect", "inspect"]),
+    cause: Schema.Defect(),
+    /** Whether the database has refused the data of a batch, for example by a constraint. The caller then splits the batch. */
+    isRejected: Schema.optional(Schema.Boolean)
+  })
+) {
   override get message() {
-    const problem = Predicate.hasProperty(this.cause, "message") ? this.cause.message : this.cause
-    return `the operation ${this.operation} of the entity store failed: ${String(problem)}`
+    return `the operation ${this.operation} of the entity store failed: ${describeError(this.cause)}`
   }
 }
 

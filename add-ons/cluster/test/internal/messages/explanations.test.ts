@@ -4,6 +4,7 @@ import { assert } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Logger, Schema, Stream } from "effect"
 import { ClusterSchema, Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
+import { inspect } from "node:util"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 
@@ -128,6 +129,7 @@ it.simulation("a full mailbox names the call and the limit", setUp(), (sim) =>
     const account = yield* sim.on("n1", ann)
     yield* sim.on("n1", account.Wait(undefined, { discard: true }))
     const error = yield* sim.on("n1", Effect.flip(account.Wait()))
+    assert.include(inspect(error), `${error.message}\n    at `)
     assert.strictEqual(error._tag, "MailboxFull")
     assert.match(error.message, /Wait of Account\/ann.*mailboxCapacity/)
   }))

@@ -1,6 +1,7 @@
 /** The error that a failed CRDT write returns. The module `Crdt` exports it. */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import { printableError } from "../../internal/printableError.ts"
 
 /**
  * The reason why a write is impossible. Nothing was written.
@@ -11,10 +12,12 @@ import * as Schema from "effect/Schema"
  * @category errors
  * @since 0.1.0
  */
-export class CrdtError extends Schema.TaggedError<CrdtError>()("CrdtError", {
-  kind: Schema.Literals(["CounterOverflow", "InvalidArgument"]),
-  problem: Schema.String
-}) {
+export class CrdtError extends printableError(
+  Schema.TaggedError<CrdtError>()("CrdtError", {
+    kind: Schema.Literals(["CounterOverflow", "InvalidArgument"]),
+    problem: Schema.String
+  })
+) {
   override get message() {
     return this.problem
   }

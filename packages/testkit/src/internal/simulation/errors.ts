@@ -1,4 +1,5 @@
 /** Errors of a simulation. `Simulation` exports them. */
+import { printableError } from "@effect-gossip/core/AddOn"
 import * as Formatter from "effect/Formatter"
 import * as Schema from "effect/Schema"
 import { seconds } from "../timeline/text.ts"
@@ -9,7 +10,9 @@ import { seconds } from "../timeline/text.ts"
  * @category errors
  * @since 0.1.0
  */
-export class UnknownNode extends Schema.TaggedError<UnknownNode>()("UnknownNode", { name: Schema.String }) {
+export class UnknownNode
+  extends printableError(Schema.TaggedError<UnknownNode>()("UnknownNode", { name: Schema.String }))
+{
   override get message() {
     return `no node of the simulation is named ${this.name}`
   }
@@ -21,7 +24,9 @@ export class UnknownNode extends Schema.TaggedError<UnknownNode>()("UnknownNode"
  * @category errors
  * @since 0.1.0
  */
-export class NotRunning extends Schema.TaggedError<NotRunning>()("NotRunning", { name: Schema.String }) {
+export class NotRunning
+  extends printableError(Schema.TaggedError<NotRunning>()("NotRunning", { name: Schema.String }))
+{
   override get message() {
     return `node ${this.name} is not running`
   }
@@ -33,7 +38,9 @@ export class NotRunning extends Schema.TaggedError<NotRunning>()("NotRunning", {
  * @category errors
  * @since 0.1.0
  */
-export class AlreadyRunning extends Schema.TaggedError<AlreadyRunning>()("AlreadyRunning", { name: Schema.String }) {
+export class AlreadyRunning
+  extends printableError(Schema.TaggedError<AlreadyRunning>()("AlreadyRunning", { name: Schema.String }))
+{
   override get message() {
     return `node ${this.name} is already running`
   }
@@ -45,10 +52,12 @@ export class AlreadyRunning extends Schema.TaggedError<AlreadyRunning>()("Alread
  * @category errors
  * @since 0.1.0
  */
-export class NotStarted extends Schema.TaggedError<NotStarted>()("NotStarted", {
-  name: Schema.String,
-  cause: Schema.Defect()
-}) {
+export class NotStarted extends printableError(
+  Schema.TaggedError<NotStarted>()("NotStarted", {
+    name: Schema.String,
+    cause: Schema.Defect()
+  })
+) {
   override get message() {
     return `node ${this.name} could not start: ${String(this.cause)}`
   }
@@ -60,10 +69,12 @@ export class NotStarted extends Schema.TaggedError<NotStarted>()("NotStarted", {
  * @category errors
  * @since 0.1.0
  */
-export class NotReady extends Schema.TaggedError<NotReady>()("NotReady", {
-  name: Schema.String,
-  problems: Schema.Array(Schema.String)
-}) {
+export class NotReady extends printableError(
+  Schema.TaggedError<NotReady>()("NotReady", {
+    name: Schema.String,
+    problems: Schema.Array(Schema.String)
+  })
+) {
   override get message() {
     return `an operation has stopped, because node ${this.name} does not become ready: ${this.problems.join("; ")}`
   }
@@ -75,7 +86,9 @@ export class NotReady extends Schema.TaggedError<NotReady>()("NotReady", {
  * @category errors
  * @since 0.1.0
  */
-export class NotReached extends Schema.TaggedError<NotReached>()("NotReached", { atMost: Schema.String }) {
+export class NotReached
+  extends printableError(Schema.TaggedError<NotReached>()("NotReached", { atMost: Schema.String }))
+{
   override get message() {
     return `the condition did not hold within ${this.atMost}`
   }
@@ -87,10 +100,12 @@ export class NotReached extends Schema.TaggedError<NotReached>()("NotReached", {
  * @category errors
  * @since 0.1.0
  */
-export class InvalidOption extends Schema.TaggedError<InvalidOption>()("InvalidOption", {
-  option: Schema.String,
-  problem: Schema.String
-}) {
+export class InvalidOption extends printableError(
+  Schema.TaggedError<InvalidOption>()("InvalidOption", {
+    option: Schema.String,
+    problem: Schema.String
+  })
+) {
   override get message() {
     return `option ${this.option}: ${this.problem}`
   }
@@ -102,7 +117,9 @@ export class InvalidOption extends Schema.TaggedError<InvalidOption>()("InvalidO
  * @category errors
  * @since 0.1.0
  */
-export class InvalidFault extends Schema.TaggedError<InvalidFault>()("InvalidFault", { problem: Schema.String }) {
+export class InvalidFault
+  extends printableError(Schema.TaggedError<InvalidFault>()("InvalidFault", { problem: Schema.String }))
+{
   override get message() {
     return `invalid fault: ${this.problem}`
   }
@@ -114,7 +131,9 @@ export class InvalidFault extends Schema.TaggedError<InvalidFault>()("InvalidFau
  * @category errors
  * @since 0.1.0
  */
-export class InvalidReplay extends Schema.TaggedError<InvalidReplay>()("InvalidReplay", { problem: Schema.String }) {
+export class InvalidReplay
+  extends printableError(Schema.TaggedError<InvalidReplay>()("InvalidReplay", { problem: Schema.String }))
+{
   override get message() {
     return `expected the text that a failed run prints after "replay:", such as {"seed":1,"faults":[]}: ${this.problem}`
   }
@@ -126,11 +145,13 @@ export class InvalidReplay extends Schema.TaggedError<InvalidReplay>()("InvalidR
  * @category errors
  * @since 0.1.0
  */
-export class Violated extends Schema.TaggedError<Violated>()("Violated", {
-  invariant: Schema.String,
-  problem: Schema.String,
-  at: Schema.Finite
-}) {
+export class Violated extends printableError(
+  Schema.TaggedError<Violated>()("Violated", {
+    invariant: Schema.String,
+    problem: Schema.String,
+    at: Schema.Finite
+  })
+) {
   override get message() {
     return `invariant "${this.invariant}" is violated after ${Number((this.at / 1000).toFixed(3))} s: ${this.problem}`
   }
@@ -143,15 +164,17 @@ export class Violated extends Schema.TaggedError<Violated>()("Violated", {
  * @category errors
  * @since 0.1.0
  */
-export class Defect extends Schema.TaggedError<Defect>()("Defect", {
-  /** The name of the node. It is absent if the test itself has started the code, as with `Gossip.listen`. */
-  node: Schema.optional(Schema.String),
-  /** The code that has failed, such as "a listener of topic News". */
-  source: Schema.String,
-  /** Virtual milliseconds since the start of the simulation. With `TestNodes`, the time of the `TestClock`. */
-  at: Schema.Finite,
-  cause: Schema.Defect()
-}) {
+export class Defect extends printableError(
+  Schema.TaggedError<Defect>()("Defect", {
+    /** The name of the node. It is absent if the test itself has started the code, as with `Gossip.listen`. */
+    node: Schema.optional(Schema.String),
+    /** The code that has failed, such as "a listener of topic News". */
+    source: Schema.String,
+    /** Virtual milliseconds since the start of the simulation. With `TestNodes`, the time of the `TestClock`. */
+    at: Schema.Finite,
+    cause: Schema.Defect()
+  })
+) {
   override get message() {
     const place = this.node === undefined ? "in the test" : `on node ${this.node}`
     const isText = this.cause instanceof Error || typeof this.cause === "string"
@@ -193,9 +216,11 @@ export type SimulationErrorReason = typeof SimulationErrorReason.Type
  * @category errors
  * @since 0.1.0
  */
-export class SimulationError extends Schema.TaggedError<SimulationError>()("SimulationError", {
-  reason: SimulationErrorReason
-}) {
+export class SimulationError extends printableError(
+  Schema.TaggedError<SimulationError>()("SimulationError", {
+    reason: SimulationErrorReason
+  })
+) {
   override get message() {
     return this.reason.message
   }
