@@ -178,6 +178,11 @@ it("a workload returns the outcomes of all nodes, also of one that crashes", () 
   )
 })
 
+it.each([0, -1, NaN])("a workload refuses to make %d calls", (calls) => {
+  const exit = Simulation.run({ nodes: 1 }, (sim) => ClusterTest.workload(sim, () => Effect.void, { calls }))
+  assert.include(String(exit), "option calls: expected a whole number from 1 on")
+})
+
 it("a workload fails if a call never ends", () => {
   const call = (index: number) => index === 1 ? Effect.never : Effect.void
   const exit = Simulation.run({ nodes: 1 }, (sim) => ClusterTest.workload(sim, call, { calls: 3, endsWithin: 5000 }))

@@ -46,4 +46,11 @@ describe("it.simulation", () => {
   it("the search has run all seeds", () => {
     assert.strictEqual(runs, 5)
   })
+
+  let sharedRuns = 0
+  const search = { nodes: 1, seeds: 2, program: () => Effect.sync(() => sharedRuns++) }
+  it.simulation("accepts the options of `Simulation.explore`", search)
+  it("the search has run the program in these options", () => {
+    assert.strictEqual(sharedRuns, 2)
+  })
 })

@@ -1,5 +1,5 @@
 /** Makes calls from all nodes of a simulation, and waits for their ends. */
-import type { Simulation, SimulationError } from "@effect-gossip/testkit/Simulation"
+import { InvalidOption, type Simulation, SimulationError } from "@effect-gossip/testkit/Simulation"
 import * as Cause from "effect/Cause"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -13,7 +13,7 @@ import type * as Fiber from "effect/Fiber"
  * @since 0.1.0
  */
 export interface WorkloadOptions {
-  /** Number of calls. Default: 100. */
+  /** Number of calls, 1 or more. Default: 100. */
   readonly calls?: number | undefined
   /** Time between the starts of two calls. Default: 250 ms. */
   readonly every?: Duration.Input | undefined
@@ -54,6 +54,12 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
   makeCall: (index: number) => Effect.Effect<A, E, R2>,
   { calls: count = 100, endsWithin = "2 minutes", every = "250 millis" }: WorkloadOptions = {}
 ) {
+  // Without calls, each assertion about the outcomes would hold.
+  if (!Number.isSafeInteger(count) || count < 1) {
+    const problem = `expected a whole number from 1 on, received ${count}`
+    return yield* new SimulationError({ reason: new InvalidOption({ option: "calls", problem }) })
+  }
+
   const waitUntil = (condition: () => boolean, atMost: Duration.Input) =>
     sim.until(Effect.sync(condition), { atMost, every: "100 millis" })
 

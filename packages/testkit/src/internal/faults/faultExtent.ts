@@ -11,6 +11,10 @@ export const durationOf = (fault: Fault): number =>
     ? 0
     : fault.for ?? Infinity
 
+/** Whether a fault changes the cluster for good: a crash, a kill or a join without a duration. Nothing heals it. */
+export const isPermanent = (fault: Fault): boolean =>
+  ["Crash", "Kill", "Join"].includes(fault._tag) && durationOf(fault) === Infinity
+
 /** Returns the nodes that a fault refers to. */
 export const nodesOf = (fault: Fault): ReadonlyArray<string> => {
   if (Operation.isOperation(fault)) return []

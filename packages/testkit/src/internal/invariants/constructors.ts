@@ -19,7 +19,7 @@ export const always = <R = never>(name: string, check: Check<R>): Invariant<R> =
 
 /**
  * Creates an invariant that must hold once there has been no fault for a given time. It must then hold until the next
- * fault.
+ * fault. `within` must be finite, because a run continues until it has checked the invariant.
  *
  * @category constructors
  * @since 0.1.0

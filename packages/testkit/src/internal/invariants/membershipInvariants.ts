@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import type * as Metric from "effect/Metric"
 import type { Invariant } from "../../Invariant.ts"
 import type { Simulation } from "../../Simulation.ts"
+import { IsFinalCheck } from "../simulation/checks.ts"
 import { eventually, watching } from "./constructors.ts"
 
 /**
@@ -154,16 +155,16 @@ export const capacities = (options?: {
   })
 
 /**
- * Checks all metrics once per second. The checked values never decrease, so a violation is still visible at the next
- * check. Checking more often would slow down the run.
+ * Checks all metrics once per second, and at the end of the run. The checked values never decrease, so a violation is
+ * still visible at the next check. Checking more often would slow down the run.
  */
 const ofMetrics = (
   simulation: Simulation,
   judge: (series: Metric.Metric.Snapshot) => string | undefined
 ): Effect.Effect<void, string> => {
   let next = 0
-  return Effect.suspend(() => {
-    if (simulation.now() < next) return Effect.void
+  return IsFinalCheck.use((isFinalCheck) => {
+    if (simulation.now() < next && !isFinalCheck) return Effect.void
     next = simulation.now() + 1000
     for (const series of simulation.metrics()) {
       const problem = judge(series)

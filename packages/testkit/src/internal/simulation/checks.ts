@@ -1,26 +1,57 @@
-/** Checks the invariants of a run at regular intervals. */
+/**
+ * Checks the invariants of a run at regular intervals, and once more at its end.
+ *
+ * A disturbance is a fault, an operation, or the start or end of a process. An invariant applies only if there has been
+ * no disturbance for its time `within`, so a run must not end earlier. For example, a node restarts at 10 s and needs
+ * 5 s to start. With `within` = 30 s, the run continues until 45 s at least.
+ */
 import * as Cause from "effect/Cause"
+import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import type { Invariant } from "../../Invariant.ts"
+import type { Invariant, Problem } from "../../Invariant.ts"
 import type { Simulation } from "../../Simulation.ts"
-import { SimulationError, Violated } from "./errors.ts"
+import type { FaultInjection } from "../faults/faultInjection.ts"
+import { seconds } from "../timeline/text.ts"
+import { InvalidOption, SimulationError, Violated } from "./errors.ts"
 import type { Trace } from "./trace.ts"
 
 export interface Checks {
   /** Fails with the first violation. */
   readonly violation: Deferred.Deferred<never, SimulationError>
-  /** Checks all invariants once more, at the end of the run. Also fails if an earlier check is still running. */
-  readonly final: Effect.Effect<void, SimulationError>
+  /**
+   * Advances time until all invariants apply, and checks them once more. Also fails if an earlier check does not
+   * finish, or if there is still a disturbance after `patience` milliseconds.
+   */
+  readonly finish: (patience: number) => Effect.Effect<void, SimulationError>
 }
+
+/** Tells a check that the run is about to end. A check that skips some of its turns must not skip this one. */
+export const IsFinalCheck = Context.Reference<boolean>("@effect-gossip/testkit/IsFinalCheck", {
+  defaultValue: () => false
+})
+
+/** How often the end of a run looks whether a disturbance is over, in milliseconds. */
+const pollInterval = 100
+
+/** At the end of a run, a check that has been running for this many milliseconds counts as hanging. */
+const checkTimeout = 5000
 
 /** Checks each invariant every `interval` milliseconds until the scope closes. */
 export const start = Effect.fnUntraced(function*<R>(
   simulation: Simulation<R>,
   invariants: ReadonlyArray<Invariant<R>>,
   interval: number,
-  trace: Trace
+  trace: Trace,
+  faults: Pick<FaultInjection, "disturbance" | "disturbanceCount">
 ) {
+  const endless = invariants.find(({ within }) => !Number.isFinite(within))
+  if (endless !== undefined) {
+    const problem = `"${endless.name}" would never be checked, because its \`within\` is ${endless.within}. ` +
+      "Give it a finite duration"
+    return yield* new SimulationError({ reason: new InvalidOption({ option: "invariants", problem }) })
+  }
+
   const violation = yield* Deferred.make<never, SimulationError>()
   const processes = () => simulation.running().map((name) => `${name} ${simulation.lifeOf(name)}`).join()
 
@@ -30,7 +61,7 @@ export const start = Effect.fnUntraced(function*<R>(
   }
 
   const startOne = Effect.fnUntraced(function*({ name, watch, within }: Invariant<R>) {
-    const check = yield* watch(simulation)
+    const check: Effect.Effect<unknown, Problem> = yield* watch(simulation)
     let startedAt: number | undefined
     const checkOnce = Effect.gen(function*() {
       if (within > 0 && simulation.quietFor() < within) return
@@ -38,6 +69,8 @@ export const start = Effect.fnUntraced(function*<R>(
       const before = processes()
       const exit = yield* Effect.exit(check)
       startedAt = undefined
+      // The compiler accepts a condition such as `sim.isAgreed` as a check, although a condition never fails.
+      if (exit._tag === "Success" && exit.value === false) return yield* violated(name, "its check has returned false")
       if (exit._tag === "Success") return
       const error = Cause.squash(exit.cause)
       // Ignore the error `NotRunning` if a process has started or ended during the check. The check has probably
@@ -50,18 +83,54 @@ export const start = Effect.fnUntraced(function*<R>(
       Effect.catch((error) => Deferred.fail(violation, error)),
       Effect.forkScoped
     )
-    const final = Effect.suspend(() =>
-      startedAt === undefined
-        ? checkOnce
-        : violated(name, `its check has not finished after ${simulation.now() - startedAt} ms`)
-    )
-    return { final }
+    const awaitRunningCheck = Effect.gen(function*() {
+      const since = startedAt
+      if (since === undefined) return
+      const isRunning = () => startedAt === since
+      while (isRunning()) {
+        const elapsed = simulation.now() - since
+        if (elapsed >= checkTimeout) return yield* violated(name, `its check has not finished after ${elapsed} ms`)
+        yield* simulation.advance(1)
+      }
+    })
+    return { finalCheck: Effect.andThen(awaitRunningCheck, Effect.provideService(checkOnce, IsFinalCheck, true)) }
   })
 
   const started = yield* Effect.forEach(invariants, startOne)
-  const checks: Checks = { violation, final: Effect.forEach(started, ({ final }) => final, { discard: true }) }
+
+  /** Checks all invariants. Returns false if there was a disturbance meanwhile, which may have suspended a check. */
+  const checkAll = Effect.gen(function*() {
+    const before = faults.disturbanceCount()
+    for (const { finalCheck } of started) yield* finalCheck
+    return faults.disturbanceCount() === before && faults.disturbance() === undefined
+  })
+
+  const finish = Effect.fnUntraced(function*(patience: number) {
+    const [slowest] = invariants.toSorted((a, b) => b.within - a.within)
+    if (slowest === undefined) return
+    const deadline = simulation.now() + patience
+    while (true) {
+      const disturbance = faults.disturbance()
+      const quietFor = disturbance === undefined ? simulation.quietFor() : 0
+      const missing = slowest.within - quietFor
+      if (simulation.now() - quietFor > deadline) {
+        return yield* violated(slowest.name, describeUnrest(disturbance, patience))
+      }
+      if (disturbance === undefined && missing <= 0) {
+        if (yield* checkAll) return
+      }
+      yield* simulation.advance(disturbance === undefined && missing > 0 ? Math.ceil(missing) : pollInterval)
+    }
+  })
+
+  const checks: Checks = { violation, finish }
   return checks
 })
+
+const describeUnrest = (disturbance: string | undefined, patience: number): string =>
+  `it cannot be checked, because the cluster is not quiet ${seconds(patience)} after the end of the test: ` +
+  `${disturbance ?? "faults or restarts keep occurring"}. ` +
+  "Look for a layer or a finalizer that waits forever, or for a fiber that outlives the program"
 
 const describe = (problem: unknown): string => {
   if (typeof problem === "string") return problem
