@@ -13,8 +13,8 @@ import { canFindProcesses, isInstalled, run, start } from "../../../tests/suppor
 
 const isSkipped = !isInstalled("redis-cli") && process.env["CI"] === undefined
 
-/** These ports, and those of their bus, are below the ports that Linux assigns. */
-const randomPort = Random.nextIntBetween(10_000, 20_000)
+/** These ports, and those of their bus, are below those of `freePort` and those that Linux assigns. */
+const randomPort = Random.nextIntBetween(10_000, 14_000)
 
 /** Tries again if a port is in use. */
 const startExample = Effect.gen(function*() {

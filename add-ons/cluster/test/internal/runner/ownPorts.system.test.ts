@@ -7,18 +7,11 @@ import { it } from "@effect/vitest"
 import { Effect, Layer, Option, References, Schedule, Schema } from "effect"
 import { Entity, MessageStorage, RunnerAddress, ShardingConfig } from "effect/cluster"
 import { Rpc } from "effect/rpc"
-import * as Net from "node:net"
+import { freePort } from "../../../../../tests/support/servers/freePort.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
 import * as GossipRunnerStorage from "../../../src/GossipRunnerStorage.ts"
 
 const Place = Entity.make("Place", [Rpc.make("Where", { success: Schema.Int })])
-
-const freePort = Effect.callback<number>((resume) => {
-  const server = Net.createServer().listen(0, "127.0.0.1", () => {
-    const { port } = server.address() as Net.AddressInfo
-    server.close(() => resume(Effect.succeed(port)))
-  })
-})
 
 const start = Effect.fnUntraced(function*(kind: "sockets" | "HTTP", number: number) {
   const runnerAddress = Option.some(RunnerAddress.make("127.0.0.1", yield* freePort))
