@@ -225,7 +225,7 @@ describe("a fetch from the member s", () => {
     assert.strictEqual(askedAmong(200), askedAmong(100))
   })
 
-  it.each<[string, Record<string, number>, ReadonlyArray<string>]>([
+  it.each<[string, Record<string, number>, Array<string>]>([
     ["the members that are older than s first", { young: 60, s: 50, twin: 50, old: 10 }, ["twin", "old", "young"]],
     ["younger members too, the oldest first, because clocks can be wrong", { s: 50, c: 200, a: 60, b: 95 }, [
       "a",

@@ -204,7 +204,7 @@ describe("a node whose limits are below its data", () => {
   /** Lets a node with the lower limits join, and returns what `use` returns at that node and at the old one. */
   const joinWith = <A>(
     limits: Parameters<typeof pages>[0],
-    write: (pages: Pages["Service"]) => Effect.Effect<A, unknown>
+    write: (pages: Pages["Service"]) => Effect.Effect<A>
   ) =>
     Simulation.runUnsafe(
       { nodes: 1, layer: ({ name }) => name === "n0" ? Pages.layer : pages(limits) },

@@ -16,10 +16,10 @@ describe("a new node has the data when it is ready", () => {
   /** Starts `n1`, injects the faults as soon as it has joined, and returns the size of its map when it is ready. */
   const joinThen = (given: {
     readonly nodes?: number
-    readonly layer: (name: string) => Layer.Layer<Pages, unknown, Simulation.Services>
+    readonly layer: (name: string) => typeof Pages.layer
     readonly delay?: number
     readonly faults: Fault.Schedule
-    readonly afterJoin?: (sim: Sim) => Effect.Effect<unknown, unknown>
+    readonly afterJoin?: (sim: Sim) => Effect.Effect<void, Simulation.SimulationError>
   }) => {
     let hasJoined = false
     let isBuilt = false

@@ -25,4 +25,4 @@ export const expiring = (write: VersionedValue, timeToLive = 1000): VersionedVal
 
 /** Returns the entry of a node that has stored a write. */
 export const stored = ({ value, ...fields }: VersionedValue): StoredEntry =>
-  Object.assign(new StoredEntry(key), fields, { text: value && idOf(value) })
+  Object.assign(new StoredEntry(key), fields, { text: value && idOf(value), size: key.length + (value?.length ?? 0) })
