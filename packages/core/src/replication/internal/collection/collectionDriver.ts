@@ -7,11 +7,9 @@
  * the changes of a step at its end.
  */
 import * as Schema from "effect/Schema"
-import { fromText } from "../../../internal/bytes.ts"
 import { mix } from "../../../internal/hash.ts"
 import { maxEntrySize } from "../../../reconciliation/entryPacker.ts"
 import { envelopeSize } from "../antiEntropy/session.ts"
-import { timeOf } from "../clock/timestamp.ts"
 import type { ReplicaContext } from "../context.ts"
 import { CollectionName } from "../messages.ts"
 import type { Mutate, OpenOptions, OpenResult, Write, WriteResult } from "../model.ts"
@@ -79,7 +77,6 @@ export class CollectionDriver {
   #former: Former
   #recovered = 0
   #damaged = 0
-  #isClosed = false
   /** Whether a timer for the next rumor is set. New writes are published only when this timer fires. */
   #isBatching = false
   #storedHash = 0
@@ -109,7 +106,7 @@ export class CollectionDriver {
    * collection cannot be opened, this function returns a message that describes the problem.
    *
    * @param minIncarnation minimum incarnation of this node's replica
-   * @param inherited the collection from before a restart of the node
+   * @param inherited the collection from before a restart of the protocol
    */
   static open(
     context: ReplicaContext,
@@ -142,7 +139,7 @@ export class CollectionDriver {
     if (recovered !== undefined) {
       if (metadata !== undefined) {
         context.clock.follow(metadata.clock)
-        collection.tombstones.watermark = timeOf(metadata.watermark)
+        collection.tombstones.adoptWatermark(metadata.watermark)
       }
       const versions = recovered.isWhole ? metadata?.versions : undefined
       return new CollectionDriver(context, options, collection, {
@@ -153,9 +150,9 @@ export class CollectionDriver {
     if (inherited === undefined || inherited.isMap !== collection.isMap || options.commit !== undefined) {
       return new CollectionDriver(context, options, collection, nothing)
     }
-    collection.tombstones.watermark = timeOf(inherited.tombstones.watermark)
+    collection.tombstones.adoptWatermark(inherited.tombstones.watermark)
     return new CollectionDriver(context, options, collection, {
-      records: recordsOf(inherited, context.clock.offset),
+      records: inherited.tombstones.packedRecords(),
       versions: inherited.writes.committed
     })
   }
@@ -196,8 +193,8 @@ export class CollectionDriver {
     return { _tag: "Opened", incarnation, recovered: this.#recovered, damaged: this.#damaged }
   }
 
+  /** The timers of a closed driver need no cancelling: its batch stays empty, and nobody reads its entries. */
   close(): void {
-    this.#isClosed = true
     this.stability.close()
     this.collection.publishBatch()
     this.collection.persistence?.fail({ _tag: "NotOpen" })
@@ -240,7 +237,7 @@ export class CollectionDriver {
     this.#isBatching = true
     this.#context.node.setTimer(this.#context.settings.batchInterval, () => {
       this.#isBatching = false
-      if (!this.#isClosed && !this.collection.batch.isEmpty) this.#publish()
+      if (!this.collection.batch.isEmpty) this.#publish()
     })
   }
 
@@ -274,7 +271,7 @@ export class CollectionDriver {
       versions: writes.observed
     })
     const commit = persistence.next(
-      (id) => recordOf(collection, id, this.#context.clock.offset),
+      (id) => tombstones.packedRecord(id),
       metadata,
       writes.observed.clone()
     )
@@ -288,7 +285,7 @@ export class CollectionDriver {
     this.#expiryAt = Math.max(next, now) + expiryDelay
     this.#context.node.setTimer(this.#expiryAt - now, () => {
       this.#expiryAt = Infinity
-      if (!this.#isClosed) this.collection.expire()
+      this.collection.expire()
     })
   }
 }
@@ -299,28 +296,3 @@ export class CollectionDriver {
  */
 const metadataHash = ({ tombstones: { watermark }, writes }: CollectionState): number =>
   mix(mix(writes.observed.hash, watermark.millis), watermark.counter)
-
-function* recordsOf(
-  collection: CollectionState,
-  offset: number
-): Generator<readonly [Uint8Array, Uint8Array | undefined]> {
-  const { entries, tombstones: { dropped, remembered } } = collection
-  for (const entry of entries.all()) yield [entry.key, entries.record(entry)]
-  for (const { id, key } of dropped.all()) yield [key, dropped.record(id, -offset)]
-  for (const { id } of remembered.all()) {
-    if (entries.get(id) === undefined && dropped.get(id) === undefined) yield [fromText(id), remembered.record(id)]
-  }
-}
-
-/**
- * Returns the record to store for a key. That is the key's entry, if it has one. Otherwise it is the entry that was
- * dropped because a peer reported it as deleted, or else the version of the key's removed tombstone.
- */
-const recordOf = (
-  { entries, tombstones: { dropped, remembered } }: CollectionState,
-  id: string,
-  offset: number
-): Uint8Array | undefined => {
-  const entry = entries.get(id)
-  return entry === undefined ? dropped.record(id, -offset) ?? remembered.record(id) : entries.record(entry)
-}

@@ -15,7 +15,7 @@ import { fnv1a } from "../../../internal/hash.ts"
 import { next } from "../../../internal/hybridLogicalClock.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { Lag } from "../antiEntropy/lag.ts"
-import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "../clock/timestamp.ts"
+import { atMillis, earlier, isAfter, isZero, later, type Time, zero } from "../clock/timestamp.ts"
 import type { ReplicaContext } from "../context.ts"
 import { TombstoneCollector } from "../deletes/tombstoneCollector.ts"
 import type { CollectionLimits, Entry, Mutate, Refusal, Version, Write, WriteResult } from "../model.ts"
@@ -331,7 +331,7 @@ export abstract class CollectionState {
     // If the peer knows a later write of this replica than this node has made, another process has used the same
     // replica id. This node then continues under a new id.
     if (isAfter(row, later(last, confirmed.prunedUpTo)) && clock.tooFarAhead(row) === 0) this.renew()
-    this.tombstones.watermark = timeOf(later(this.tombstones.watermark, earlier(watermark, now)))
+    this.tombstones.adoptWatermark(earlier(watermark, now))
     // Ignore times that are too far in the future. Otherwise this node would treat writes that it has yet to receive as
     // already observed.
     this.writes.adopt(confirmed, clock.maxTime)

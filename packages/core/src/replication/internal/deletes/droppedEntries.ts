@@ -3,7 +3,7 @@
  * retention period ends, or until the key is written again.
  */
 import { isAfter, type Time } from "../clock/timestamp.ts"
-import { packDropped, type VersionedValue } from "../collection/encoding.ts"
+import type { VersionedValue } from "../collection/encoding.ts"
 import type { CollectionLimits } from "../model.ts"
 
 export interface Dropped {
@@ -68,15 +68,5 @@ export class DroppedEntries {
       expired.push(dropped)
     }
     return expired
-  }
-
-  /**
-   * Returns the record for the store, or `undefined` if the key has no dropped entry.
-   *
-   * @param base the time from which the remaining lifetime is counted
-   */
-  record(id: string, base: number): Uint8Array | undefined {
-    const dropped = this.#entries.get(id)
-    return dropped === undefined ? undefined : packDropped(dropped.at, dropped.entry, base)
   }
 }

@@ -6,7 +6,7 @@
 import { fromText } from "../../../internal/bytes.ts"
 import { compareTimes } from "../../../internal/hybridLogicalClock.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
-import { packRemembered, type VersionedValue } from "../collection/encoding.ts"
+import type { VersionedValue } from "../collection/encoding.ts"
 import type { Persistence } from "../store/persistence.ts"
 import type { Dot, ReplicaId } from "../versions/versionVector.ts"
 
@@ -68,12 +68,6 @@ export class RememberedDeletes {
   finishRestore(): void {
     for (const restored of this.#restored.splice(0).sort(compareTimes)) this.#deletes.set(restored.id, restored)
     this.#replicas.clear()
-  }
-
-  /** Returns the record for the store, or `undefined` if the key has no remembered delete. */
-  record(id: string): Uint8Array | undefined {
-    const remembered = this.#deletes.get(id)
-    return remembered && packRemembered(remembered)
   }
 
   #note(id: string): void {

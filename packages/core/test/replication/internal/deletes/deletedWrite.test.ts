@@ -2,6 +2,12 @@ import { assert, describe, it } from "@effect/vitest"
 import { atMillis } from "../../../../src/replication/internal/clock/timestamp.ts"
 import type { VersionedValue } from "../../../../src/replication/internal/collection/encoding.ts"
 import { isDeletedWrite } from "../../../../src/replication/internal/deletes/deletedWrite.ts"
+import {
+  type Containers,
+  type KeyRecord,
+  knownKeys,
+  recordOf
+} from "../../../../src/replication/internal/deletes/keyRecord.ts"
 import { VersionVector } from "../../../../src/replication/internal/versions/versionVector.ts"
 import { key, stored, tombstone, value, writer } from "../writes.ts"
 
@@ -15,17 +21,43 @@ interface Given {
   readonly watermark?: number
 }
 
-const isDeleted = (write: VersionedValue, { dropped, held, observedUpTo = 0, remembered, watermark = 0 }: Given) => {
+/** Returns a container that has at most one record. */
+const holding = <A>(record: A | undefined) => ({
+  get: () => record,
+  all: () => (record === undefined ? [] : [record]).values()
+})
+
+const containersOf = ({ dropped, held, remembered }: Given): Containers => ({
+  entries: holding(held && stored(held)),
+  dropped: holding(dropped && { id: key, key: new Uint8Array(), entry: dropped, at: dropped }),
+  remembered: holding(remembered && { ...remembered, id: key })
+})
+
+const isDeleted = (write: VersionedValue, given: Given) => {
+  const { observedUpTo = 0, watermark = 0 } = given
   const observed = new VersionVector()
   observed.raise(writer, atMillis(observedUpTo))
-  return isDeletedWrite(key, write, {
-    entries: { get: () => held && stored(held) },
-    dropped: { get: (id) => dropped && { id, key: new Uint8Array(), entry: dropped, at: dropped } },
-    remembered: { get: (id) => remembered && { ...remembered, id } },
-    observed,
-    watermark: atMillis(watermark)
-  })
+  return isDeletedWrite(write, recordOf(key, containersOf(given)), observed, atMillis(watermark))
 }
+
+describe("the record of a key", () => {
+  const all = { held: value(50), dropped: value(40), remembered: tombstone(30) }
+
+  it.each<[string, Given, KeyRecord["_tag"]]>([
+    ["is its value, whatever else the node has", all, "Value"],
+    ["is its tombstone in the same way", { ...all, held: tombstone(50) }, "Tombstone"],
+    [
+      "is a dropped entry, although an earlier delete is remembered",
+      { dropped: value(40), remembered: tombstone(30) },
+      "Dropped"
+    ],
+    ["is a remembered delete, if nothing else is left", { remembered: tombstone(30) }, "Remembered"],
+    ["is unknown otherwise", {}, "Unknown"]
+  ])("%s", (_, given, expected) => {
+    assert.strictEqual(recordOf(key, containersOf(given))._tag, expected)
+    assert.deepStrictEqual([...knownKeys(containersOf(given))], expected === "Unknown" ? [] : [key])
+  })
+})
 
 describe("a write with the time 30 counts as deleted", () => {
   it.each<[string, Given]>([

@@ -64,6 +64,16 @@ describe("version vectors", () => {
     assert.isUndefined(VersionVector.unpack(unnamed))
   })
 
+  it("two full vectors drop the same replica if several have the earliest time", () => {
+    const rows = Array.from({ length: maxReplicas + 1 }, (_, index) => ({ ...at(1), replica: replicaId("a", index) }))
+    const [first, second] = [rows, rows.toReversed()].map((order) => {
+      const vector = new VersionVector()
+      vector.raiseAll(order)
+      return vector
+    })
+    assert.strictEqual(first!.hash, second!.hash)
+  })
+
   it("a prune replaces all but the last few old replicas with one time", () => {
     const vector = new VersionVector()
     for (let i = 0; i < maxReplicas; i++) vector.raise(replicaId("a", i), at(i + 1))
