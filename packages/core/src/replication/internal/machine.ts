@@ -70,19 +70,12 @@ export interface SavedState {
   readonly hasEntries: boolean
 }
 
-/** A collection whose entries are being restored. */
-interface Opening {
-  readonly handle: CollectionHandle
-  readonly driver: CollectionDriver
-}
-
 export class ReplicaMachine implements Machine<Message> {
   readonly states: CopyStates
   readonly exchanges: Exchanges
   readonly #context: ReplicaContext
   readonly #drivers = new Map<string, CollectionDriver>()
   readonly #collections = new Map<string, CollectionState>()
-  readonly #opening = new Map<string, Opening>()
   readonly #handles: Map<string, CollectionHandle>
   readonly #antiEntropy: AntiEntropy
   readonly #responder: Responder
@@ -103,7 +96,7 @@ export class ReplicaMachine implements Machine<Message> {
     this.#context = new ReplicaContext(node, options, saved)
     this.#startedAt = node.now
     this.#handles = new Map(saved?.handles)
-    for (const handle of this.#handles.values()) handle.detach(saved?.hasEntries === true)
+    for (const handle of this.#handles.values()) handle.onRestart(saved?.hasEntries === true)
     this.states = new CopyStates(node, (name) => this.#loaded(name), options.stateOf)
     this.exchanges = new Exchanges(this.#context, this.#collections)
     this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
@@ -132,38 +125,38 @@ export class ReplicaMachine implements Machine<Message> {
    * steps: call this function again while it returns `Restoring`.
    */
   open(handle: CollectionHandle, options: OpenOptions): OpenResult {
-    const { inherited, isClosed, name } = handle
-    if (isClosed) return { _tag: "NotOpen" }
-    const opening = this.#opening.get(name)
-    if (opening?.handle === handle) return this.#restore(opening)
-    const minIncarnation = (this.#handles.get(name)?.incarnation ?? -1) + 1
+    const { name, state } = handle
+    if (state._tag === "Closed") return { _tag: "NotOpen" }
+    if (state.driver !== undefined && !handle.isRunning) return this.#restore(handle, state.driver)
+    const lastIncarnation = this.#handles.get(name)?.incarnation ?? -1
+    const inherited = state._tag === "Reopening" && state.keepsEntries ? state.former : undefined
     const driver = this.#conflict(name) ??
-      CollectionDriver.open(this.#context, name, options, minIncarnation, inherited)
+      CollectionDriver.open(this.#context, name, options, lastIncarnation + 1, inherited)
     if (typeof driver === "string") return { _tag: "Refused", problem: driver }
-    this.#opening.set(name, { handle, driver })
-    return this.#restore({ handle, driver })
+    this.#handles.set(name, handle)
+    handle.beginRestore(driver, lastIncarnation)
+    return this.#restore(handle, driver)
   }
 
+  /** Returns why the name cannot be opened beside the collections that run, or that are being restored. */
   #conflict(name: string): string | undefined {
-    if (this.#drivers.has(name) || this.#opening.has(name)) return `${name} is open already`
     const nameHash = fnv1a(name)
-    const opening = [...this.#opening.values()].map(({ driver }) => driver)
-    for (const { collection } of [...this.#drivers.values(), ...opening]) {
-      if (collection.nameHash !== nameHash) continue
-      return `the names ${name} and ${collection.name} have the same hash: rename one of them`
+    for (const { name: other, state } of this.#handles.values()) {
+      if (state._tag === "Closed" || state.driver?.collection.nameHash !== nameHash) continue
+      return other === name
+        ? `${name} is open already`
+        : `the names ${name} and ${other} have the same hash: rename one of them`
     }
     return undefined
   }
 
-  #restore({ handle, handle: { name }, driver }: Opening): OpenResult {
+  #restore(handle: CollectionHandle, driver: CollectionDriver): OpenResult {
     const result = driver.restore()
-    if (result._tag === "Restoring") return result
-    this.#opening.delete(name)
+    if (result._tag === "Refused") handle.abandonRestore()
     if (result._tag === "Opened") {
-      this.#drivers.set(name, driver)
-      this.#collections.set(name, driver.collection)
-      this.#handles.set(name, handle)
-      handle.attach(driver)
+      this.#drivers.set(handle.name, driver)
+      this.#collections.set(handle.name, driver.collection)
+      handle.onRestored(driver)
       // Send a summary to one peer now, because other nodes may already have entries of the collection.
       this.#antiEntropy.sendSummaries(1)
     }
@@ -172,12 +165,9 @@ export class ReplicaMachine implements Machine<Message> {
 
   /** Closes a handle for good. */
   close(handle: CollectionHandle): void {
-    const { isOpen, name } = handle
-    if (this.#opening.get(name)?.handle === handle) {
-      this.#opening.delete(name)
-    } else if (isOpen) {
-      this.#drivers.delete(name)
-      this.#collections.delete(name)
+    if (handle.isRunning) {
+      this.#drivers.delete(handle.name)
+      this.#collections.delete(handle.name)
     }
     handle.close()
   }

@@ -236,7 +236,7 @@ export class Node {
   ): OpenResult | undefined {
     const { isDurable = false, kind = { _tag: "lww" }, limits } = this.cluster.options
     const entries = isDurable ? [...this.stored.records.values()] : []
-    if (this.handle.isClosed) this.handle = new CollectionHandle(collection)
+    if (this.handle.state._tag === "Closed") this.handle = new CollectionHandle(collection)
     return this.#run<OpenResult>((complete) =>
       this.#openInSteps(this.handle, {
         kind,

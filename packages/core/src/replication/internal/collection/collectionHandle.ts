@@ -1,11 +1,33 @@
 /**
- * The application's handle to a collection.
+ * The application's handle to a collection, and the states of that collection.
  *
- * After a defect, the node restarts with a new state machine. The handle survives this restart: it serves reads from
- * the former entries until the new state machine has opened the collection again.
+ * After a defect, the replication protocol restarts with a new state machine. The handle survives this restart.
  *
- * Reads may run at any time. All other methods may run only within a *step*, in which the state machine handles one
- * event.
+ * | state        | meaning                                                        | reads              | writes        |
+ * | ------------ | -------------------------------------------------------------- | ------------------ | ------------- |
+ * | `Loading`    | The node reads the store. The application has no map yet.      |                    |               |
+ * | `Open`       | The state machine runs the collection.                         | the entries        | are applied   |
+ * | `HandingOff` | The node gives the entries to a member, before the map closes. | the entries        | fail          |
+ * | `Reopening`  | The protocol has restarted, and restores the entries.          | the former entries | wait, or fail |
+ * | `Closed`     | The application has closed the collection for good.            | nothing            | fail          |
+ *
+ * These are all the transitions. `Reopening` remembers the state that it has interrupted, and lets writes fail if that
+ * state is `HandingOff`.
+ *
+ * | event                                       | from                   | to                                     |
+ * | ------------------------------------------- | ---------------------- | -------------------------------------- |
+ * | the entries are restored                    | `Loading`              | `Open`                                 |
+ * | the entries are restored                    | `Reopening`            | the interrupted state                  |
+ * | the protocol restarts                       | `Open`, `HandingOff`   | `Reopening`                            |
+ * | the protocol restarts                       | `Loading`, `Reopening` | the same, but the restore begins again |
+ * | the scope of the collection begins to close | `Open`                 | `HandingOff`                           |
+ * | the scope of the collection begins to close | `Reopening`            | the same, on the way to `HandingOff`   |
+ * | the scope of the collection has closed      | any                    | `Closed`                               |
+ *
+ * Whether the collection has the data of the cluster is a separate question, which its `SyncGate` answers.
+ *
+ * Reads and `beginHandoff` may run at any time. All other methods may run only within a *step*, in which the state
+ * machine handles one event.
  */
 import type { Time } from "../clock/timestamp.ts"
 import type { CollectionSize, DroppedEntry, Entry, Mutate, Progress, Version, Write, WriteResult } from "../model.ts"
@@ -13,57 +35,125 @@ import type { CollectionDriver } from "./collectionDriver.ts"
 import type { CollectionState } from "./collectionState.ts"
 import { entryOf } from "./entries.ts"
 
+type State = Loading | Running | Reopening | { readonly _tag: "Closed" }
+
+interface Loading {
+  readonly _tag: "Loading"
+  /** The driver that restores the entries, once the store has delivered them. That takes several steps. */
+  readonly driver: CollectionDriver | undefined
+}
+
+interface Running {
+  readonly _tag: "Open" | "HandingOff"
+  readonly driver: CollectionDriver
+}
+
+interface Reopening {
+  readonly _tag: "Reopening"
+  readonly driver: Loading["driver"]
+  readonly interrupted: Running["_tag"]
+  /** The collection from before the restart. It serves the reads. */
+  readonly former: CollectionState
+  /** False after a repeated defect, because one of the former entries may be its cause. */
+  readonly keepsEntries: boolean
+}
+
 export class CollectionHandle {
   readonly name: string
-  isClosed = false
-  /** The collection that serves reads. */
-  collection: CollectionState | undefined
-  /** The collection from before a restart, if the new state machine may take over its entries. */
-  inherited: CollectionState | undefined
-  #driver: CollectionDriver | undefined
-  #lastIncarnation = -1
+  #state: State = { _tag: "Loading", driver: undefined }
+  #incarnation = -1
   readonly #watches = new Map<(progress: Progress) => void, Version>()
 
   constructor(name: string) {
     this.name = name
   }
 
+  get state(): State {
+    return this.#state
+  }
+
   /** Whether the current state machine runs the collection. */
-  get isOpen(): boolean {
+  get isRunning(): boolean {
     return this.#driver !== undefined
   }
 
+  /** Whether the handoff has begun or ended. The handoff could miss a later write. */
+  get refusesWrites(): boolean {
+    const state = this.#state
+    const tag = state._tag === "Reopening" ? state.interrupted : state._tag
+    return tag === "HandingOff" || tag === "Closed"
+  }
+
+  /** The collection that serves reads. */
+  get collection(): CollectionState | undefined {
+    return this.#state._tag === "Reopening" ? this.#state.former : this.#driver?.collection
+  }
+
   /**
-   * The incarnation of this node's replica. It changes when the process restarts, and also when the node replaces the
-   * state machine after a defect.
+   * The incarnation of this node's replica. It changes when the process restarts, and also when the protocol restarts
+   * after a defect. Without entries, it is the last incarnation that the node has used for a collection of this name.
    */
   get incarnation(): number {
-    return this.collection?.replica.incarnation ?? this.#lastIncarnation
+    return this.collection?.replica.incarnation ?? this.#incarnation
+  }
+
+  get #driver(): CollectionDriver | undefined {
+    const state = this.#state
+    return state._tag === "Open" || state._tag === "HandingOff" ? state.driver : undefined
   }
 
   // ---------------------------------------------------------------------------
-  // for the state machine
+  // the events of the table
   // ---------------------------------------------------------------------------
 
-  attach(driver: CollectionDriver): void {
-    this.#driver = driver
-    this.inherited = driver.collection
-    this.collection = driver.collection
+  /** @param lastIncarnation the last incarnation that the node has used for a collection of this name */
+  beginRestore(driver: CollectionDriver, lastIncarnation: number): void {
+    const state = this.#state
+    this.#incarnation = lastIncarnation
+    if (state._tag === "Loading" || state._tag === "Reopening") this.#state = { ...state, driver }
+  }
+
+  /** The driver has found that it cannot use the stored entries. The state stays until the application closes the map. */
+  abandonRestore(): void {
+    const state = this.#state
+    if (state._tag === "Loading" || state._tag === "Reopening") this.#state = { ...state, driver: undefined }
+  }
+
+  onRestored(driver: CollectionDriver): void {
+    this.#state = { _tag: this.#state._tag === "Reopening" ? this.#state.interrupted : "Open", driver }
     for (const [onProgress, version] of this.#watches) driver.stability.watch(version, onProgress)
   }
 
-  /** Called at a restart. `keepsEntries` is false if the entries may be the cause of the defect. */
-  detach(keepsEntries: boolean): void {
-    this.#driver = undefined
-    if (!keepsEntries) this.inherited = undefined
+  /** @param keepsEntries false if the entries may be the cause of the defect */
+  onRestart(keepsEntries: boolean): void {
+    const state = this.#state
+    switch (state._tag) {
+      case "Open":
+      case "HandingOff": {
+        const former = state.driver.collection
+        this.#state = { _tag: "Reopening", driver: undefined, interrupted: state._tag, former, keepsEntries }
+        return
+      }
+      case "Reopening":
+        this.#state = { ...state, driver: undefined, keepsEntries: state.keepsEntries && keepsEntries }
+        return
+      case "Loading":
+        return this.abandonRestore()
+      case "Closed":
+        return
+    }
+  }
+
+  beginHandoff(): void {
+    const state = this.#state
+    if (state._tag === "Open") this.#state = { ...state, _tag: "HandingOff" }
+    if (state._tag === "Reopening") this.#state = { ...state, interrupted: "HandingOff" }
   }
 
   close(): void {
-    this.isClosed = true
     this.#driver?.close()
-    this.#lastIncarnation = this.incarnation
-    this.collection = undefined
-    this.detach(false)
+    this.#incarnation = this.incarnation
+    this.#state = { _tag: "Closed" }
   }
 
   // ---------------------------------------------------------------------------

@@ -1,0 +1,154 @@
+/** The metrics and the log lines of replication. Nothing here changes a collection. */
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type { LocalNode } from "../../node/LocalNode.ts"
+import type { Diagnosis } from "../../node/Status.ts"
+import * as ReplicationMetrics from "../metrics.ts"
+import type { CollectionSize, Refusal, ReplicaEvent } from "./model.ts"
+import type { Settings } from "./settings.ts"
+
+/** The numbers that the metrics of this module read. */
+interface Counts {
+  received: number
+  sent: number
+  dropped: number
+  tombstones: number
+  rewritten: number
+  /** Number of milliseconds by which this node's clock is ahead of the clocks of the members. */
+  clockSkew: number
+}
+
+export type Reporter = ReturnType<typeof makeReporter>
+
+/** Registers the metrics of a node, and returns the functions that report what happens to its collections. */
+export const makeReporter = (node: LocalNode["Service"], settings: Settings) => {
+  const counts: Counts = { received: 0, sent: 0, dropped: 0, tombstones: 0, rewritten: 0, clockSkew: 0 }
+  node.counter(ReplicationMetrics.replicaEntries, { direction: "in" }, () => counts.received)
+  node.counter(ReplicationMetrics.replicaEntries, { direction: "out" }, () => counts.sent)
+  node.counter(ReplicationMetrics.replicaDropped, {}, () => counts.dropped)
+  node.counter(ReplicationMetrics.replicaTombstonesCollected, {}, () => counts.tombstones)
+  node.counter(ReplicationMetrics.replicaRewritten, {}, () => counts.rewritten)
+  node.gauge(ReplicationMetrics.clockSkew, {}, () => counts.clockSkew / 1000)
+  const measured = new Set<string>()
+
+  return {
+    onEvent: (event: ReplicaEvent): void => reportEvent(node, settings, counts, event),
+
+    /** Registers the gauges of a collection, once per name. `sizeOf` must also work after the name is opened again. */
+    measure: (name: string, sizeOf: () => CollectionSize | undefined): void => {
+      if (measured.has(name)) return
+      measured.add(name)
+      for (const [field, metric] of sizes) node.gauge(metric, { collection: name }, () => sizeOf()?.[field] ?? 0)
+    },
+
+    onStoreRewritten: (): void => {
+      counts.rewritten++
+    },
+
+    onCommitFailed: (name: string, message: string): void =>
+      node.warn(`StoreFailed ${name}`, `${message}. The node tries again`, {
+        kind: "StoreFails",
+        severity: "Error",
+        about: name,
+        text: `this node cannot store ${name}, so writes fail. Check the disk and the log of this node`
+      }),
+
+    logDamage: (name: string, count: number) =>
+      Effect.logWarning(`${count} stored entries of ${name} are damaged, and were left out`),
+
+    logFailedReopen: (name: string, cause: unknown) =>
+      Effect.logWarning(`${name} could not be opened after a restart`, cause)
+  }
+}
+
+/** Counts an event of the state machine, and logs a warning if the event needs the attention of an operator. */
+const reportEvent = (node: LocalNode["Service"], settings: Settings, counts: Counts, event: ReplicaEvent): void => {
+  const { warn } = node
+  switch (event._tag) {
+    case "Refused": {
+      warn(`${event.reason} ${event.node} ${event.collection}`, describeRefusal(event), diagnosisOf(event))
+      break
+    }
+    case "Dropped": {
+      counts.dropped += event.count
+      const { collection, count, peer } = event
+      const time = Duration.format(Duration.millis(settings.retention))
+      warn(
+        `Dropped ${collection} ${peer}`,
+        `dropped ${count} entries of ${collection}, because ${peer} reports that they were deleted. ` +
+          "This is normal if a node was away for over a minute, and you need not do anything. " +
+          `The report can be wrong after a partition that has outlasted the retention (${time}), or after a virtual ` +
+          "machine has resumed from a snapshot. Only in these two cases, read `dropped` of the map at this node, and " +
+          `call \`restoreDropped\` within ${time} if the entries were not really deleted. ` +
+          "For this, you must have defined the map with `ReplicatedMap.Service`",
+        { kind: "EntriesDropped", about: collection }
+      )
+      break
+    }
+    case "LateWrites": {
+      const { collection, peer } = event
+      warn(
+        `LateWrites ${collection}`,
+        `updates of ${collection} may be lost, because this node and ${peer} were separated for longer than the retention. ` +
+          "Check the data, and repeat the missing updates. " +
+          "With Effect, raise `replication.retention` at all nodes if they can be away for so long",
+        { kind: "LateWrites", about: collection }
+      )
+      break
+    }
+    case "Reconciled": {
+      counts.received += event.received
+      counts.sent += event.sent
+      break
+    }
+    case "TombstonesCollected": {
+      counts.tombstones += event.count
+      break
+    }
+    case "ClockSkewed": {
+      counts.clockSkew = event.ahead
+      if (counts.clockSkew !== 0) {
+        warn("ClockSkewed", describeSkew(counts.clockSkew), {
+          kind: "WrongClock",
+          isActive: () => counts.clockSkew !== 0
+        })
+      }
+    }
+  }
+}
+
+const limitsAdvice = ". Store less data. If you have defined the collection as an Effect service, give it the same " +
+  "limits at all nodes, or raise them"
+
+const advice: Partial<Record<Refusal, string>> = {
+  Full: limitsAdvice,
+  TooLarge: limitsAdvice,
+  Malformed: ". Another node may use the name for another kind of CRDT: give each kind its own name"
+}
+
+const describeRefusal = (
+  { ahead, collection, count, node, reason }: Extract<ReplicaEvent, { readonly _tag: "Refused" }>
+): string =>
+  `refused ${count} writes of ${node} in ${collection}: ${reason}${
+    reason === "ClockAhead"
+      ? `, by ${ahead} ms. Correct the clock of ${node}, for example by NTP`
+      : advice[reason] ?? ""
+  }`
+
+const diagnosisOf = ({ collection, node, reason }: Extract<ReplicaEvent, { readonly _tag: "Refused" }>): Diagnosis =>
+  reason === "ClockAhead"
+    ? { kind: "WrongClock", severity: "Error", nodes: [node] }
+    : { kind: "WritesRefused", severity: "Error", about: collection }
+
+const describeSkew = (ahead: number): string =>
+  `the clock of this node is ${Math.round(Math.abs(ahead) / 1000)} s ${
+    ahead > 0 ? "ahead of" : "behind"
+  } the clocks of ` +
+  "the other members. Correct it, for example by NTP. " +
+  "Until then this node uses the time of the other members for its replicated writes"
+
+const sizes = [
+  ["keys", ReplicationMetrics.replicaKeys],
+  ["tombstones", ReplicationMetrics.replicaTombstones],
+  ["bytes", ReplicationMetrics.replicaBytes]
+] as const
