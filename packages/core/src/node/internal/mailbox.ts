@@ -40,9 +40,9 @@ export class Mailbox {
     return this.#mail.size + (this.#commands.size > 0 && this.#canSend() ? this.#commands.size : 0)
   }
 
-  /** Whether any input other than a command waits. */
-  get hasMail(): boolean {
-    return this.#mail.size > 0
+  /** The number of waiting inputs other than commands. */
+  get mailCount(): number {
+    return this.#mail.size
   }
 
   /** Returns whether all waiting inputs, apart from commands, meet a condition. */
