@@ -126,11 +126,13 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
 
   yield* senders.track(self, latest)
   yield* Effect.addFinalizer(() => Effect.timeoutOption(Effect.andThen(flush, publish(true)), "5 seconds"))
-  const list = yield* makeWorker(
+  const announceLatest = yield* makeWorker(
     Effect.suspend(() => senders.set(self, latest)).pipe(Effect.ignore, Effect.delay(1000))
   )
   // Yield first, so that all keys that are invalidated in the same tick go into one batch.
-  const send = yield* makeWorker(Effect.yieldNow.pipe(Effect.andThen(flush), Effect.map(list)))
+  const send = yield* makeWorker(
+    Effect.yieldNow.pipe(Effect.andThen(flush), Effect.andThen(Effect.sync(announceLatest)))
+  )
 
   return (key: string): void => {
     if (key.length <= maxKeyLength && unsent.size < maxUnsent) unsent.add(key)
@@ -178,11 +180,13 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
     })
 
   yield* start(Stream.runForEachArray(batches, (messages) => {
-    const keys = messages.flatMap(({ origin, payload }) =>
-      isOther(origin, { channel, id: payload.id }) && detector.receive(origin, payload.id, payload, now())
-        ? payload.keys
-        : []
-    )
+    const keys: Array<string> = []
+    for (const { origin, payload } of messages) {
+      if (!isOther(origin, { channel, id: payload.id })) continue
+      const mustApply = detector.receive(origin, payload.id, payload, now())
+      if (!mustApply) continue
+      for (const key of payload.keys) keys.push(key)
+    }
     return keys.length === 0 ? Effect.void : apply((isNew) => Effect.timeout(onKeys(keys, isNew), maxApplyTime))
   }))
 
@@ -206,7 +210,11 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
     yield* Effect.retry(senders.awaitSynced, everySecond)
     for (const entry of yield* senders.entries) follow({ _tag: "Joined", ...entry })
     detector.markSynced(now())
-    yield* Effect.repeat(Effect.sync(() => detector.check(now()) && drop()), everySecond)
+    const dropIfMissed = Effect.sync(() => {
+      const hasMissed = detector.check(now())
+      if (hasMissed) drop()
+    })
+    yield* Effect.repeat(dropIfMissed, everySecond)
   }))
 })
 

@@ -23,24 +23,24 @@ export const syncPresence = Effect.fnUntraced(
     const membership = yield* Membership
     const introducer = (yield* Lifecycle).introducer()
     const lists = [...table.lists.values()]
-    const missing = () => lists.filter((list) => !list.isLoaded && table.lists.get(list.owner) === list)
+    const missing = () => lists.filter((list) => list.stage !== "Loaded" && table.lists.get(list.owner) === list)
     const hasProgressed = (millis: number) => machine().pulls.hasProgressed(millis)
 
     const pullAll = Effect.gen(function*() {
       const pull = run<void>(({ pulls }, complete) => pulls.load(missing(), complete))
       yield* pull
-      while (missing().some((list) => !list.isUnavailable)) yield* Effect.delay(pull, "1 second")
+      while (missing().some(({ stage }) => stage === "Loading")) yield* Effect.delay(pull, "1 second")
     })
 
     /**
-     * Returns whether a missing list is worth waiting for. A list that is marked as unavailable is not. Any other list
+     * Returns whether a missing list is worth waiting for. An `Unavailable` list is not. Any other list
      * is worth it in two cases:
      *
      * - The loading of some list has made progress in the last minute (`sourceGrace`).
      * - The list's owner is alive, and is the member that has accepted this node into the cluster (`introducer`).
      */
-    const isExpected = ({ isUnavailable, owner }: List) =>
-      !isUnavailable &&
+    const isExpected = ({ owner, stage }: List) =>
+      stage === "Loading" &&
       (hasProgressed(sourceGrace) || (owner === introducer && membership.getUnsafe(owner)?.status === "Alive"))
     const giveUp = Effect.gen(function*() {
       yield* Effect.sleep(sourceGrace)

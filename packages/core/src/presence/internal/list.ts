@@ -33,6 +33,17 @@ export const slotOverhead = 256
 const sizeOf = (slot: Slot | undefined): number =>
   slot === undefined ? 0 : slotOverhead + slot.service.length + slot.key.length + slot.value.length
 
+/**
+ * How far a node has come with its copy of a list. Only `pulls.ts` changes the stage, and never back.
+ *
+ * - `Loading`: each copy begins here. The first sync waits for such a list.
+ * - `Unavailable`: the node cannot expect to load the list, so the first sync no longer waits for it. Either the list
+ *   exceeds the memory limit, or a peer that should have the list has answered without it. The owner should have the
+ *   list, and so should every peer that has completed its first sync. The node keeps trying, so `Loaded` can follow.
+ * - `Loaded`: the node has received the whole list once. The copy can still fall behind later.
+ */
+export type Stage = "Loading" | "Unavailable" | "Loaded"
+
 export class List {
   readonly owner: string
   readonly id: number
@@ -43,14 +54,7 @@ export class List {
   /** The version up to which this copy has no gap. */
   completeUpTo = 0
   bytes = 0
-  /** Whether this node has received the whole list once. */
-  isLoaded = false
-  /**
-   * Whether this node cannot expect to load the list. Either the list exceeds the memory limit, or this node has asked
-   * a peer that should have the list, and has not got it. The owner should have the list, and so should every peer that
-   * has completed its first sync (the initial loading of all lists).
-   */
-  isUnavailable = false
+  stage: Stage = "Loading"
   #version = 0
   readonly #slots = new IdMap<Slot>()
   /** The occupied slots, by service and key. */
@@ -124,7 +128,7 @@ export class List {
 
 /** The list of this node. */
 export class OwnList extends List {
-  override isLoaded = true
+  override stage: Stage = "Loaded"
   /** The changed slots that this node has not broadcast yet, by index. */
   readonly unpublished = new Map<number, Slot>()
   readonly #free: Array<Slot> = []
