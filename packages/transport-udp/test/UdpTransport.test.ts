@@ -332,6 +332,28 @@ describe("resolve", () => {
       yield* transport.send(transport.address, bytes(1))
     }).pipe(withNames))
 
+  it.live.each(
+    [
+      ["NotFound", false],
+      ["BadName", false],
+      ["Temporary", true],
+      ["Timeout", true],
+      ["ServerFailure", true],
+      ["Refused", true],
+      ["Unknown", true]
+    ] as const
+  )(
+    "`resolve` tells a failure of DNS from a name that does not exist: %s",
+    ([reason, isTemporary]) =>
+      Effect.gen(function*() {
+        const lookup = () => Effect.fail(new Dns.DnsError({ reason, method: "lookup", hostname: "shop.test" }))
+        const transport = yield* Effect.provideService(open(), Dns.Dns, { ...yield* Dns.Dns, lookup })
+        const error = yield* Effect.flip(transport.resolve(Address.fromStringUnsafe("shop.test:7946")))
+        assert(error.reason._tag === "UnknownHost")
+        assert.strictEqual(error.reason.isTemporary === true, isTemporary)
+      }).pipe(withNames)
+  )
+
   it.live("`resolve` asks the operating system by default", () =>
     Effect.gen(function*() {
       const transport = yield* open()

@@ -104,8 +104,15 @@ export const makeNames = Effect.gen(function*() {
   return { lookup } satisfies Names
 })
 
+/**
+ * Returns whether a lookup has failed without saying anything about the name. Only `NotFound` and `BadName` are about the
+ * name. `DnsError.isTemporary` is not enough, because it is false for a name server that refuses the query.
+ */
+const isFailureOfDns = (cause: unknown): boolean =>
+  cause instanceof Dns.DnsError && cause.reason !== "NotFound" && cause.reason !== "BadName"
+
 const unknownHost = (host: string, cause: unknown): TransportError<UnknownHost> =>
-  errors.failure(new UnknownHost({ host, cause }))
+  errors.failure(new UnknownHost(isFailureOfDns(cause) ? { host, isTemporary: true, cause } : { host, cause }))
 
 // -----------------------------------------------------------------------------
 // reach
