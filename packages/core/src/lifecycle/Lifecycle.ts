@@ -149,7 +149,10 @@ export class Lifecycle extends Context.Service<Lifecycle, {
    */
   readonly onRefusal: (listener: (problem: string | undefined) => void) => Effect.Effect<void, never, Scope.Scope>
 
-  /** Looks up the addresses of the seeds. Each lookup has `timeout` milliseconds, and gives no address if it fails. */
+  /**
+   * Looks up the addresses of the seeds. Each lookup has `timeout` milliseconds, and gives no address if it fails. So an
+   * empty result does not prove that no other node runs. Wait for `joined` if you depend on that.
+   */
   readonly resolveSeeds: (timeout: number) => Effect.Effect<ReadonlyArray<Address>>
 
   /** Whether the node was provided without `Gossip.provideNode`. It can then be ready before it has opened its data. */

@@ -2,8 +2,8 @@
  * Connects the service `Discovery`, which lists the addresses of other nodes, to the membership protocol.
  *
  * The seeds of the node contain a reserved host name, `discoverySeed`. This file wraps the transport, so that a lookup
- * of that name returns the discovered addresses. The code that joins, heals a partition or leaves can then treat the
- * discovery like any other seed.
+ * of that name returns the address of this node, followed by the discovered addresses. The code that joins, heals a
+ * partition or leaves can then treat the discovery like any other seed.
  */
 import * as Array from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -44,8 +44,8 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: 
 
   const resolve = (address: Address): Effect.Effect<ReadonlyArray<Address>> => {
     if (isNumeric(address)) return Effect.succeed([address])
-    // If the lookup fails, keep the host name in the list, where it counts as an unreachable node. Dropping the name
-    // could leave the list empty, and this node would then start a new cluster.
+    // If the lookup gives no address, keep the host name in the list, so that `lookups.ts` can find out why. Dropping the
+    // name could leave the list empty, and this node would then start a new cluster.
     return transport.resolve(address).pipe(Effect.timeout(nameTimeout), Effect.orElseSucceed(() => [address]))
   }
 
