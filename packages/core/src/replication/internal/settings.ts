@@ -38,6 +38,8 @@ export const Options = Schema.Struct({
    * Maximum time by which a write may be ahead of this node's clock, 1 ms to 1 h. A node refuses a write that is
    * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's clock is off by
    * more than half of this limit, the node logs a warning and uses the other members' time instead. Default: 1 minute.
+   *
+   * The limit does not apply to a first sync, in which a node takes every entry of a member.
    */
   maxClockSkew: duration(60_000, { minimum: "1 millis", maximum: "1 hour" }),
   /**
@@ -48,6 +50,9 @@ export const Options = Schema.Struct({
   /**
    * Maximum size of a message between two nodes that compare their data, 16 KiB to 4 MiB. The option
    * `maxRequestSize` of `Gossip.layer` limits it too. Default: 512 KiB.
+   *
+   * If a member has an entry above this size, a new node stays unready with the problem `NotSynced`. Delete or shrink the
+   * entry at an old node, or raise the limit.
    */
   maxChunk: integer(512 * kibibyte, { minimum: 16 * kibibyte, maximum: 4 * kibibyte * kibibyte })
 })

@@ -9,7 +9,13 @@ const mebibyte = 1024 * kibibyte
 
 const lifetimeBounds = { minimum: "1 millis", maximum: "3650 days", orInfinity: true } as const
 
-/** Limits and defaults of a map. All nodes should have the same settings. */
+/**
+ * Limits and defaults of a map. All nodes should have the same settings.
+ *
+ * In its first sync, a node takes every entry of a member, even above `maxKeySize`, `maxValueSize`, `maxKeys` and
+ * `maxBytes`, so that a deploy with a lower limit loses nothing. These limits apply to all other writes, but they never
+ * forbid a delete, or an update that does not make its entry larger.
+ */
 export const MapOptions = Schema.Struct({
   /**
    * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
@@ -46,6 +52,8 @@ export const CrdtOptions = Schema.Struct({
    *
    * Concurrent writes can make the state larger than this size. A node still merges them up to twice this size, if the
    * result fits into `maxChunk` and `maxRequestSize`. It then accepts only updates that make the state smaller.
+   *
+   * In its first sync, a node takes the state of a member even if it exceeds this size.
    */
   maxValueSize: integer(256 * 1024, { minimum: 1024, maximum: maxStateSize })
 })
