@@ -75,7 +75,7 @@ export class Cluster {
     }, (sim) =>
       Effect.gen({ self: this }, function*() {
         this.sim = sim
-        // in its first 30 s a node challenges each session, which would stop some attacks by chance
+        // in its first 30 s a node challenges each series, which would stop some attacks by chance
         yield* sim.advance("31 seconds")
         yield* sim.on(writer, Accounts.use((map) => map.setAll(keys.map((key) => [key, secretOf(key)]))))
         yield* this.publish(10)

@@ -142,7 +142,7 @@ const replay = (name: string, about: string, receiver: Receiver): Attack => ({
   plan: Effect.fnUntraced(function*(cluster, attacker) {
     const { sim } = cluster
     const restart = (name: string) => Effect.andThen(cluster.crash(name), sim.start(name))
-    // restart a node, so that the recording contains a recent join and a session of a stopped process
+    // restart a node, so that the recording contains a recent join and a series of a stopped process
     yield* restart(honest.at(-1)!)
     yield* sim.advance("3 seconds")
     const to = cluster.addressOf(victim)

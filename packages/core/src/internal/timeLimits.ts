@@ -41,7 +41,7 @@ export const TestkitAdvancesClock = Context.Reference<boolean>(
 /** One step advances a `TestClock` by this many milliseconds. */
 const stepMillis = 50
 
-/** Before each step, the other fibers get this many turns of the scheduler. */
+/** Before each step, the other fibers get this many chances to run. */
 const turnsPerStep = 100
 
 /**

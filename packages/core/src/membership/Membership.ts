@@ -47,7 +47,7 @@ export {
  * The members of the cluster.
  *
  * Each node has its own list. The lists of all nodes agree after the updates have spread. Reading the list sends no
- * messages. The service and its streams survive a restart of the node after a defect.
+ * messages. The service and its streams survive a restart of the membership protocol after a defect.
  *
  * **Gotchas**
  *
@@ -184,7 +184,7 @@ export class Membership extends Context.Service<Membership, {
   readonly maxMetadataSize: number
 
   /**
-   * Fails with `GaveUp` when the node gives up restarting after defects, or when the channel of its transport closes.
+   * Fails with `GaveUp` when the node gives up restarting a protocol after defects, or when the channel of its transport closes.
    * Fails with `Stopped` when the node is closed.
    */
   readonly failure: Effect.Effect<never, GossipError<Ended>>

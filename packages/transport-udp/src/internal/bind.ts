@@ -138,7 +138,7 @@ const close = (socket: Dgram.Socket) => {
   }
 }
 
-// Replaces Node's default DNS lookup, which would delay each datagram by a turn of the event loop. A lookup is not
+// Replaces Node's default DNS lookup, which would delay each datagram by an iteration of the event loop. A lookup is not
 // necessary, because all destinations are numeric.
 const numericLookup: NonNullable<Dgram.SocketOptions["lookup"]> = (hostname, options, callback) =>
   // `options` is in fact the number of the address family, although the type declares an object

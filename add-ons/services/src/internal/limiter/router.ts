@@ -15,7 +15,7 @@
  * If a check still has no answer at its deadline, the node that is waiting for the answer decides by itself. It uses
  * the last "count" (the state of the limit) that it has seen for the key.
  *
- * The checks that begin in the same turn of the event loop travel in one batch, and share their timers.
+ * The checks that begin in the same iteration of the event loop travel in one batch, and share their timers.
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"

@@ -14,6 +14,9 @@ import { CollectionClosed, NotSynced, ReplicationError, type SyncError } from ".
 /** The errors after which a collection no longer works. */
 export type End = ReplicationError<CollectionClosed> | GossipError<Ended>
 
+/** The condition of `Readiness` for a first sync has this prefix before the name of the collection. */
+export const syncConditionPrefix = "synced "
+
 const syncing = "the first sync is not complete"
 
 export class SyncGate {
@@ -115,7 +118,7 @@ export const gateMaker = Effect.gen(function*() {
   const lifecycle = yield* Lifecycle
   const readiness = yield* Readiness
   return Effect.fnUntraced(function*(collection: string) {
-    const gate = new SyncGate(collection, yield* readiness.add(`synced ${collection}`, syncing))
+    const gate = new SyncGate(collection, yield* readiness.add(syncConditionPrefix + collection, syncing))
     lifecycle.reportOpened(collection)
     yield* lifecycle.onRefusal((problem) => gate.stall(problem, "Refused"))
     yield* Effect.forkScoped(Effect.catch(node.failure, (error) => Effect.sync(() => gate.end(error))))

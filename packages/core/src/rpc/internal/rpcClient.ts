@@ -25,7 +25,7 @@ interface OpenRequest extends CallErrors.Call {
 }
 
 /** The state of the client on one connection. */
-interface Session {
+interface ConnectionState {
   readonly connection: Connection
   readonly parser: RpcSerialization.Parser
   /** The open requests, by their ids. */
@@ -48,14 +48,14 @@ const makeProtocol = (member: string, endpoint: string) =>
   RpcClient.Protocol.make(Effect.fnUntraced(function*(respond, clientIds) {
     const node = yield* LocalNode
     const serialization = yield* RpcSerialization.RpcSerialization
-    let current: Session | undefined
+    let current: ConnectionState | undefined
 
     /** Returns the address of the member while it is live. The member can be the node itself. */
     const liveAddress = () => member === node.id ? node.address : node.members.get(member)?.address
 
     /** Fails each open request for which `errorOf` returns an error. */
     const failRequests = (
-      { requests }: Session,
+      { requests }: ConnectionState,
       errorOf: (request: OpenRequest) => RpcClientError | undefined
     ) =>
       Effect.forEach([...requests], ([requestId, request]) => {
@@ -64,7 +64,7 @@ const makeProtocol = (member: string, endpoint: string) =>
       }, { discard: true })
 
     const failRequest = (
-      requests: Session["requests"],
+      requests: ConnectionState["requests"],
       requestId: string | number,
       { clientId }: OpenRequest,
       error: RpcClientError
@@ -73,24 +73,24 @@ const makeProtocol = (member: string, endpoint: string) =>
       return respond(clientId, { _tag: "ClientProtocolError", error, requestIds: [requestId] })
     }
 
-    const onNotice = (session: Session, notice: Notices.Notice) => {
+    const onNotice = (state: ConnectionState, notice: Notices.Notice) => {
       if (notice._tag === "Stopping") {
-        session.isServerStopping = true
+        state.isServerStopping = true
         return failRequests(
-          session,
+          state,
           (request) =>
             request.position > notice.accepted ? CallErrors.notCalled(request, endpoint, serverStops) : undefined
         )
       }
-      const request = session.requests.get(notice.requestId)
+      const request = state.requests.get(notice.requestId)
       if (request === undefined) return Effect.void
-      return failRequest(session.requests, notice.requestId, request, CallErrors.refused(request, notice.problem))
+      return failRequest(state.requests, notice.requestId, request, CallErrors.refused(request, notice.problem))
     }
 
-    const deliver = (session: Session, response: FromServerEncoded) => {
+    const deliver = (state: ConnectionState, response: FromServerEncoded) => {
       const notice = Notices.fromMessage(response)
-      if (notice !== undefined) return onNotice(session, notice)
-      const { requests } = session
+      if (notice !== undefined) return onNotice(state, notice)
+      const { requests } = state
       if (!("requestId" in response)) {
         if (response._tag === "Defect") requests.clear()
         return Effect.forEach([...clientIds], (clientId) => respond(clientId, response), { discard: true })
@@ -101,26 +101,26 @@ const makeProtocol = (member: string, endpoint: string) =>
       return respond(clientId, response)
     }
 
-    const receive = (session: Session, bytes: Uint8Array) => {
+    const receive = (state: ConnectionState, bytes: Uint8Array) => {
       try {
-        const responses = session.parser.decode(bytes) as ReadonlyArray<FromServerEncoded>
-        return Effect.forEach(responses, (response) => deliver(session, response), { discard: true })
+        const responses = state.parser.decode(bytes) as ReadonlyArray<FromServerEncoded>
+        return Effect.forEach(responses, (response) => deliver(state, response), { discard: true })
       } catch (cause) {
         return Effect.andThen(
-          failRequests(session, (request) => CallErrors.unreadableAnswer(request, cause)),
-          Effect.sync(() => session.connection.reset("it has sent an invalid response"))
+          failRequests(state, (request) => CallErrors.unreadableAnswer(request, cause)),
+          Effect.sync(() => state.connection.reset("it has sent an invalid response"))
         )
       }
     }
 
-    const connect = (address: Address): Session => {
-      const requests: Session["requests"] = new Map()
+    const connect = (address: Address): ConnectionState => {
+      const requests: ConnectionState["requests"] = new Map()
       const connection: Connection = node.connectUnsafe(
         { id: member, address },
         purposeOf(endpoint),
         {
           isBusy: () => requests.size > 0,
-          onData: (bytes) => receive(session, bytes),
+          onData: (bytes) => receive(state, bytes),
           onEnd: ({ kind, problem }) => {
             // Only log the failure, because it does not show the cause. The link layer reports blocked connections.
             if ((kind === "TimedOut" || kind === "Unreachable") && liveAddress() === address) {
@@ -130,12 +130,12 @@ const makeProtocol = (member: string, endpoint: string) =>
                   "Check that process, and the network between the two nodes"
               )
             }
-            return failRequests(session, (request) => CallErrors.lost(request, problem))
+            return failRequests(state, (request) => CallErrors.lost(request, problem))
           }
         }
       )
-      const session = { connection, requests, parser: serialization.makeUnsafe(), sent: 0, isServerStopping: false }
-      return session
+      const state = { connection, requests, parser: serialization.makeUnsafe(), sent: 0, isServerStopping: false }
+      return state
     }
 
     const call = (clientId: number, request: RequestEncoded, attempt: CallErrors.Attempt | undefined) => {
@@ -149,15 +149,15 @@ const makeProtocol = (member: string, endpoint: string) =>
         current.connection.close(serverStops.problem)
       }
       if (current === undefined || current.connection.end !== undefined) current = connect(address)
-      const session = current
-      const { connection, parser, requests } = session
+      const state = current
+      const { connection, parser, requests } = state
       return connection.whenWritable(() => {
-        if (session.isServerStopping) return notCalled(serverStops)
+        if (state.isServerStopping) return notCalled(serverStops)
         if (connection.end !== undefined) return notCalled(connection.end)
         const bytes = encode(parser, request)
         if (bytes.length > maxSize) return Effect.fail(CallErrors.notSent({ tag, member }, tooLarge(bytes.length)))
-        session.sent++
-        requests.set(request.id, { tag, member, clientId, position: session.sent })
+        state.sent++
+        requests.set(request.id, { tag, member, clientId, position: state.sent })
         if (attempt !== undefined) attempt.isSent = true
         connection.writeUnsafe(bytes)
         return Effect.void

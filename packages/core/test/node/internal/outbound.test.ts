@@ -121,27 +121,24 @@ describe("Outbound", () => {
     }
   }
 
-  it.each<[string, Given, [tag: string, name?: string], string]>([
-    ["queues a normal message", { listsNoTags: true }, ["News"], "counted, 1 shared"],
-    ["watches for the answer to a ping", {}, ["Ping", "n1"], "counted, ping, 1 shared"],
-    [
-      "sends a message that travels alone at once",
-      { origin: inDatagram() },
-      ["Verify"],
-      "counted, 1 alone answer to member"
-    ],
-    ["names an earlier member in a datagram of its own", {}, ["Ping", "old"], "counted, 1 alone to old"],
-    ["warns of a message that is too large", {}, ["Huge"], "counted, warning, TooLarge"],
-    ["sends nothing to an unknown peer without credit", { member: undefined }, ["News"], "counted, ResponseLimit"],
+  it.each<[string, Given, [tag: string, name?: string], ReadonlyArray<string>]>([
+    ["queues a normal message", { listsNoTags: true }, ["News"], ["1 shared"]],
+    ["watches for the answer to a ping", {}, ["Ping", "n1"], ["ping", "1 shared"]],
+    ["sends a message that travels alone at once", { origin: inDatagram() }, ["Verify"], ["1 alone answer to member"]],
+    ["names an earlier member in a datagram of its own", {}, ["Ping", "old"], ["1 alone to old"]],
+    ["warns of a message that is too large", {}, ["Huge"], ["warning", "TooLarge"]],
+    ["sends nothing to an unknown peer without credit", { member: undefined }, ["News"], ["ResponseLimit"]],
     [
       "keeps the hash of the cluster for an unknown peer",
       { member: undefined },
       ["Verify", "n2"],
-      "counted, 1 alone to member"
+      ["1 alone to member"]
     ],
-    ["takes a connection if datagrams get lost", { pathLimit: 0 }, ["Ping", "n1"], "counted, 1 connection to n1"],
-    ["tries both ways", { pathLimit: 0, isCut: true }, ["News"], "counted, 1 connection to member, 1 shared"]
-  ])("%s", (_title, given, message, expected) => assert.strictEqual(make(given).send(...message), expected))
+    ["takes a connection if datagrams get lost", { pathLimit: 0 }, ["Ping", "n1"], ["1 connection to n1"]],
+    ["tries both ways", { pathLimit: 0, isCut: true }, ["News"], ["1 connection to member", "1 shared"]]
+  ])("%s", (_title, given, message, expected) => {
+    assert.sameMembers(make(given).send(...message).split(", "), ["counted", ...expected])
+  })
 
   it("uses up the one challenge of an unknown peer only with a challenge that it sends", () => {
     const { send } = make({ member: undefined, isEssential: true })

@@ -60,7 +60,7 @@ const makePair = Effect.fnUntraced(function*(options: { client?: string; server?
 })
 
 describe("a receiver of sealed datagrams", () => {
-  test("challenges a session once after its start, and loses no datagram", function*() {
+  test("challenges a series once after its start, and loses no datagram", function*() {
     const { send, server, wire } = yield* makePair()
     for (const number of [1, 2, 3]) send(number, 20)
     assert.deepStrictEqual([server.numbers(), server.refusals], [[1, 2, 3], []])
@@ -211,7 +211,7 @@ describe("a receiver of sealed datagrams", () => {
     assert.lengthOf(server.refusals.filter((reason) => reason === "Unproven"), 2)
   })
 
-  test("keeps holding the datagrams of one session while another session answers", function*() {
+  test("keeps holding the datagrams of one series while another series answers", function*() {
     const { client, inject, send, server, wire } = yield* makePair({ server: `${oldKey},${newKey}` })
     // a slow answer cannot prove that a datagram from the first seconds is newer than the receiver
     yield* Effect.sleep("5 seconds")

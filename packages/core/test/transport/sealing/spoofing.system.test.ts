@@ -8,7 +8,7 @@ import { headerSize } from "../../../src/node/internal/frame.ts"
 import { encodeMessage } from "../../../src/node/internal/link/paths/messages.ts"
 import { LocalNode } from "../../../src/node/LocalNode.ts"
 import * as ReplicatedMap from "../../../src/replication/ReplicatedMap.ts"
-import { overhead } from "../../../src/transport/internal/sealing/sessions.ts"
+import { overhead } from "../../../src/transport/internal/sealing/envelopes.ts"
 import * as SealedTransport from "../../../src/transport/SealedTransport.ts"
 import { Transport } from "../../../src/transport/Transport.ts"
 

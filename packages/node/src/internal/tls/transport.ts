@@ -87,7 +87,7 @@ export const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const open = (to: Address, datagramsFrom?: Address) =>
     Effect.flatMap(endpoint.connect(to), (socket) => endpoint.orClosed(handshake.open(socket, to, { datagramsFrom })))
 
-  // Wait 5 ms before the endpoint closes. TLS completes a write in a later turn of the event loop, so the endpoint
+  // Wait 5 ms before the endpoint closes. TLS completes a write in a later iteration of the event loop, so the endpoint
   // would otherwise discard the last write.
   yield* Effect.addFinalizer(() => Effect.promise(() => setTimeout(5)))
   // `accept` cannot fail here: it fails only on a closed endpoint, and this endpoint has just been opened.

@@ -50,7 +50,7 @@ const maxScheduled = 10_000
 /** Maximum number of running wake-ups of one type. Each runs the timers of one entity that were due when it began. */
 const maxAwake = 2048
 /**
- * Maximum number of wake-ups that start in one turn of the event loop. Without this limit, a backlog could block the
+ * Maximum number of wake-ups that start in one iteration of the event loop. Without this limit, a backlog could block the
  * loop until the runner loses its shard locks.
  */
 const maxPerTurn = 32

@@ -5,7 +5,7 @@ import type { Unreachable } from "../../../transport/errors.ts"
 import type { Transport } from "../../../transport/Transport.ts"
 
 /**
- * Maximum number of datagrams that the node sends in one turn of the event loop. A process reads datagrams only between
+ * Maximum number of datagrams that the node sends in one turn. A process reads datagrams only between
  * two turns. A larger burst could overflow the socket's receive buffer if the recipient is another node in the same
  * process.
  */
@@ -28,7 +28,7 @@ interface Options {
   readonly onDefect: (to: Address, defect: unknown) => void
 }
 
-/** Sends up to `sendsPerTurn` datagrams in each turn of the event loop. Other datagrams wait in a queue. */
+/** Sends up to `sendsPerTurn` datagrams in each turn. Other datagrams wait in a queue. */
 export class SendQueue {
   readonly #queue = new RingBuffer<Datagram>()
   readonly #options: Options
@@ -64,7 +64,7 @@ export class SendQueue {
     return true
   }
 
-  /** Sends queued datagrams. Call this function at the start of each turn of the event loop. */
+  /** Sends queued datagrams. Call this function at the start of each turn. */
   nextTurn(): void {
     this.#left = sendsPerTurn
     for (let count = 0; count < sendsPerTurn && this.#queue.size > 0; count++) this.#send(this.#queue.shift()!)

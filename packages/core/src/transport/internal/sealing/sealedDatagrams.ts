@@ -1,5 +1,5 @@
 /**
- * Seals (encrypts and authenticates) datagrams, and refuses replays. `sessions.ts` does the cryptography.
+ * Seals (encrypts and authenticates) datagrams, and refuses replays. `envelopes.ts` does the cryptography.
  *
  * A datagram is usually delivered immediately. But its timestamp cannot rule out a replay if the receiver has just
  * started, or if the two clocks differ by more than 30 s. The receiver then asks the sender to prove that it is running
@@ -21,8 +21,8 @@ import { magic } from "../../../internal/formatVersion.ts"
 import { TooLarge } from "../../errors.ts"
 import type { DatagramReceiver, Transport } from "../../Transport.ts"
 import { describeKey, keyIdSize } from "./clusterKeys.ts"
+import { cookieSize, type Envelopes, type Opened, overhead, type Series, type StaleCause } from "./envelopes.ts"
 import { refuse, refuseQuietly, type Sealing } from "./sealing.ts"
-import { cookieSize, type Opened, overhead, type Session, type Sessions, type StaleCause } from "./sessions.ts"
 
 /** Maximum number of datagrams that wait for the answer to a challenge. */
 const maxWaiting = 1024
@@ -39,20 +39,20 @@ const possibleScan = { mayBeScan: true }
 interface Waiting {
   readonly from: Address
   readonly opened: Opened
-  /** Why its timestamp is wrong by more than 30 s. Undefined if the datagram waits only because its session is new. */
+  /** Why its timestamp is wrong by more than 30 s. Undefined if the datagram waits only because its series is new. */
   readonly staleCause: StaleCause | undefined
 }
 
 export const make = (
   sealing: Sealing,
-  sessions: Sessions
+  envelopes: Envelopes
 ): Pick<Transport["Service"], "maxDatagramSize" | "send" | "listen"> => {
   const { inner, keys, mode } = sealing
   const limit = inner.maxDatagramSize - overhead
   let waiting: Array<Waiting> = []
 
-  const sendControl = (to: Address, { key }: Session, type: number, cookie: Uint8Array): void => {
-    inner.send(to, sessions.seal(key, "control", Uint8Array.of(type, ...cookie)))
+  const sendControl = (to: Address, { key }: Series, type: number, cookie: Uint8Array): void => {
+    inner.send(to, envelopes.seal(key, "control", Uint8Array.of(type, ...cookie)))
   }
 
   const challenge = (from: Address, opened: Opened, staleCause?: StaleCause): void => {
@@ -67,32 +67,32 @@ export const make = (
     // Send no challenge that is larger than the received datagram. The source address can be forged, so an attacker
     // could otherwise use this node to amplify traffic.
     if (opened.plaintext.length < controlSize) return
-    const cookie = sessions.challenge(opened.session, from)
-    if (cookie !== undefined) sendControl(from, opened.session, controls.challenge, cookie)
+    const cookie = envelopes.challenge(opened.series, from)
+    if (cookie !== undefined) sendControl(from, opened.series, controls.challenge, cookie)
   }
 
   const deliverWaiting = (proof: Opened, receive: DatagramReceiver): void => {
-    const { session } = proof
-    const proven = waiting.filter(({ opened }) => opened.session === session)
-    waiting = waiting.filter(({ opened }) => opened.session !== session)
+    const { series } = proof
+    const proven = waiting.filter(({ opened }) => opened.series === series)
+    waiting = waiting.filter(({ opened }) => opened.series !== series)
     // A datagram that seemed to be delayed has caused no warning so far. The proof shows whether a clock is wrong.
     const delayed = proven.find(({ staleCause }) => staleCause === "Delay")
-    if (delayed !== undefined && sessions.provesWrongClock(proof)) refuse(sealing, "StaleClock", delayed.from)
+    if (delayed !== undefined && envelopes.provesWrongClock(proof)) refuse(sealing, "StaleClock", delayed.from)
     for (const { from, opened, staleCause } of proven) {
-      if (sessions.admit(opened) === "Fresh") receive(from, opened.plaintext)
-      else if (!sessions.isLate(opened)) refuse(sealing, "Replay", from)
+      if (envelopes.admit(opened) === "Fresh") receive(from, opened.plaintext)
+      else if (!envelopes.isLate(opened)) refuse(sealing, "Replay", from)
       else if (staleCause !== undefined) refuseQuietly(sealing, "Replay")
     }
   }
 
   const receiveControl = (from: Address, opened: Opened, receive: DatagramReceiver): void => {
-    const { plaintext, session } = opened
+    const { plaintext, series } = opened
     if (plaintext.length !== controlSize) return
     const cookie = plaintext.subarray(1)
     // Answer a challenge without checking whether it is a replay. That check could need a challenge of its own, and two
     // nodes that have just started would each wait for the other's proof.
-    if (plaintext[0] === controls.challenge) sendControl(from, session, controls.proof, cookie)
-    if (plaintext[0] === controls.proof && sessions.prove(opened, cookie)) deliverWaiting(opened, receive)
+    if (plaintext[0] === controls.challenge) sendControl(from, series, controls.proof, cookie)
+    if (plaintext[0] === controls.proof && envelopes.prove(opened, cookie)) deliverWaiting(opened, receive)
   }
 
   const receiver = (receive: DatagramReceiver): DatagramReceiver => (from, datagram) => {
@@ -105,14 +105,14 @@ export const make = (
     if (candidates.length === 0) {
       return refuse(sealing, "UnknownKey", from, { ...possibleScan, detail: describeKey(keyId) })
     }
-    const opened = sessions.open(candidates, datagram)
+    const opened = envelopes.open(candidates, datagram)
     if (opened === undefined) return refuse(sealing, "BadSeal", from, possibleScan)
     if (opened.purpose === "control") return receiveControl(from, opened, receive)
-    const freshness = sessions.admit(opened)
+    const freshness = envelopes.admit(opened)
     if (freshness === "Fresh") return receive(from, opened.plaintext)
     if (freshness === "Replay") return refuse(sealing, "Replay", from)
     if (freshness === "Unproven") return challenge(from, opened)
-    const cause = sessions.causeOfStale(opened)
+    const cause = envelopes.causeOfStale(opened)
     if (cause === "Delay") refuseQuietly(sealing, "StaleClock")
     else refuse(sealing, cause === "Copy" ? "Replay" : "StaleClock", from)
     challenge(from, opened, cause)
@@ -122,7 +122,7 @@ export const make = (
     maxDatagramSize: limit,
     send: (to, datagram) => {
       if (datagram.length > limit) return new TooLarge({ size: datagram.length, limit })
-      return inner.send(to, mode === "accept" ? datagram : sessions.seal(keys.primary, "data", datagram))
+      return inner.send(to, mode === "accept" ? datagram : envelopes.seal(keys.primary, "data", datagram))
     },
     listen: (receive, onRefusal) =>
       Effect.map(inner.listen(receiver(receive), onRefusal), () => {

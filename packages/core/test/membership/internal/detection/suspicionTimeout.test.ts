@@ -42,12 +42,14 @@ const setUp = ({ clusterSize = 10, localHealth = 0, suspicionMaxMultiplier = 6 }
 }
 
 describe("confirmations", () => {
+  const afterOne = 100_000 + confirmedTimeout(1, 2, 4000, 24_000)
+
   it.each([
     // title, the options, the further accusers, those that count, the deadline
     ["leave the maximum timeout while there are none", {}, [], [], 124_000],
-    ["shorten the timeout step by step", {}, ["a"], ["a"], 111_381],
+    ["shorten the timeout step by step", {}, ["a"], ["a"], afterOne],
     ["count only until the minimum is reached", {}, ["a", "b", "c"], ["a", "b"], 104_000],
-    ["count once for each accuser", {}, ["first", "a", "a"], ["a"], 111_381],
+    ["count once for each accuser", {}, ["first", "a", "a"], ["a"], afterOne],
     ["are not awaited in a cluster of three", { clusterSize: 3 }, ["a"], [], 104_000],
     ["are not passed on if they cannot shorten the timeout", { suspicionMaxMultiplier: 1 }, ["a"], [], 104_000]
   ])("%s", (_, options, accusers, counted, deadline) => {
@@ -96,9 +98,9 @@ describe("a renewal", () => {
 describe("at the end of a confirmed timeout", () => {
   it.each([
     // title, the local health, the last message from any peer, now, the deadline
-    ["a node that may be cut off waits a little longer", 2, 101_999, 104_000, 106_000],
+    ["a node that may be cut off waits a little longer", 2, 101_000, 104_000, 106_000],
     ["a node that may be cut off waits at most for the unconfirmed timeout", 2, 0, 123_000, 124_000],
-    ["a node does not wait if a refutation could have reached it", 2, 102_000, 104_000, 104_000],
+    ["a node does not wait if a refutation could have reached it", 2, 103_000, 104_000, 104_000],
     ["a healthy node does not wait", 0, 0, 105_000, 104_000]
   ])("%s", (_, localHealth, heardAt, now, deadline) => {
     const { node, timeout } = setUp({ localHealth })

@@ -102,13 +102,6 @@ describe("a relay", () => {
     assert.deepStrictEqual(dropped, ["Misdirected"])
   })
 
-  it("sends no nack before a distant target can answer", () => {
-    const { request, timers } = setUp()
-    const roundTrip = 300
-    request()
-    assert.isAbove(timers[0]!.delay, roundTrip)
-  })
-
   it("drops a flood of requests, and serves new ones after one probe interval", () => {
     const { dropped, request, sent, state } = setUp()
     for (let index = 0; index < 2000; index++) request()

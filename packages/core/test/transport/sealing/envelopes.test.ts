@@ -2,8 +2,8 @@ import { cipher } from "@effect-gossip/core/transport/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
 import type { Clock } from "effect/Clock"
 import { makeKey } from "../../../src/transport/internal/sealing/clusterKeys.ts"
+import { Envelopes, type Purpose } from "../../../src/transport/internal/sealing/envelopes.ts"
 import { ReplayWindow } from "../../../src/transport/internal/sealing/replayWindow.ts"
-import { type Purpose, Sessions } from "../../../src/transport/internal/sealing/sessions.ts"
 import { addressOf } from "./sealing.ts"
 
 const key = makeKey(new Uint8Array(32))
@@ -16,7 +16,7 @@ const makePair = (skew = 0, primitives = cipher) => {
       monotonicTimeNanosUnsafe: () => BigInt((500 + time.now) * 1e9),
       currentTimeMillisUnsafe: () => (1_000_000 + time.now + skew()) * 1000
     }
-    return new Sessions(primitives, clock as Clock, Uint8Array.of(seed))
+    return new Envelopes(primitives, clock as Clock, Uint8Array.of(seed))
   }
   const sender = start(1, () => time.skew)
   const receiver = start(2, () => 0)
@@ -24,12 +24,12 @@ const makePair = (skew = 0, primitives = cipher) => {
     time.now = now
     return receiver.open([key], sender.seal(key, purpose, new Uint8Array(0)))!
   }
-  const challengeAt = (now: number) => receiver.challenge(sendAt(now).session, addressOf(0))!
+  const challengeAt = (now: number) => receiver.challenge(sendAt(now).series, addressOf(0))!
   const proveAt = (now: number, cookie = challengeAt(now)) => receiver.prove(sendAt(now, "control"), cookie)
   return { time, receiver, sendAt, challengeAt, proveAt }
 }
 
-describe("a session", () => {
+describe("a series", () => {
   it("never uses a nonce twice, even if the clock stands still", () => {
     const { sendAt } = makePair()
     const purposes = ["data", "control", "control", "data", "data"] as const
@@ -42,17 +42,17 @@ describe("a session", () => {
     "continues after a jump of %i s: %s",
     (jump, isSame) => {
       const { sendAt, time } = makePair()
-      const { session } = sendAt(0)
+      const { series } = sendAt(0)
       time.skew = jump
-      assert.strictEqual(sendAt(100).session === session, isSame)
+      assert.strictEqual(sendAt(100).series === series, isSame)
     }
   )
 
   it("ends before its timestamp wraps", () => {
     const { sendAt, time } = makePair(Math.floor(2 ** 48 / 1e6) - 1_000_000)
-    const { session } = sendAt(0)
+    const { series } = sendAt(0)
     time.skew -= 2
-    assert.notStrictEqual(sendAt(1).session, session)
+    assert.notStrictEqual(sendAt(1).series, series)
   })
 
   it.each([
@@ -68,7 +68,7 @@ describe("a session", () => {
     assert.strictEqual(receiver.admit(sendAt(now)), freshness)
   })
 
-  it("is forgotten beyond 20,000 sessions, which makes no copy fresh", () => {
+  it("is forgotten beyond 20,000 series, which makes no copy fresh", () => {
     const { receiver, sendAt, time } = makePair(0, {
       ...cipher,
       withKey: () => ({ seal: (_, bytes) => [bytes, bytes], open: (_, bytes) => bytes })
@@ -76,7 +76,7 @@ describe("a session", () => {
     const first = sendAt(100)
     assert.strictEqual(receiver.admit(first), "Fresh")
     for (let id = 0; id < 20_000; id++) receiver.open([key], new Uint8Array(new Uint16Array(16).fill(id).buffer))
-    assert.strictEqual(receiver.admit({ ...first, session: sendAt(time.now).session }), "Unproven")
+    assert.strictEqual(receiver.admit({ ...first, series: sendAt(time.now).series }), "Unproven")
   })
 
   it("without a proof has no fresh envelope from the first 30 s", () => {

@@ -8,8 +8,10 @@
  * key id (2 bytes) | session id (8) | timestamp (6) | ciphertext | tag (16)
  * ```
  *
- * A process has one session for each cluster key, and uses it for all peers. HKDF derives the key of the session from
- * the cluster key and the random session id. The timestamp is Unix time in microseconds, modulo 2^48. It grows with
+ * The envelopes with one session id form a _series_. A process has one series for each cluster key, and uses it for all
+ * peers. HKDF derives the key of the series from the cluster key and the random session id.
+ *
+ * The timestamp is Unix time in microseconds, modulo 2^48. It grows with
  * each envelope, so it also serves as the nonce.
  *
  * An attacker can record an envelope, and send it again later. So the receiver records the timestamps that it has
@@ -59,9 +61,9 @@ const repeatAfter = 200_000
 
 const timestamps = 2 ** 48
 
-const maxSessions = 20_000
+const maxSeries = 20_000
 
-interface OwnSession {
+interface OwnSeries {
   readonly id: Uint8Array
   readonly cipher: Keyed
   /** Converts the monotonic time to a timestamp: `timestamp = offset + now`. */
@@ -69,13 +71,13 @@ interface OwnSession {
   timestamp: number
 }
 
-/** The state of a peer's session. */
-export interface Session {
+/** The state of a peer's series. */
+export interface Series {
   readonly key: Key
   readonly cipher: Keyed
   readonly window: ReplayWindow
   /**
-   * Converts this node's monotonic time to a timestamp of the session: `timestamp = offset + now`. It is undefined
+   * Converts this node's monotonic time to a timestamp of the series: `timestamp = offset + now`. It is undefined
    * until the first fresh envelope or proof.
    */
   offset: number | undefined
@@ -86,7 +88,7 @@ export interface Session {
 
 /** An authentic envelope, which can still be a replay. */
 export interface Opened {
-  readonly session: Session
+  readonly series: Series
   readonly timestamp: number
   readonly purpose: Purpose
   readonly plaintext: Uint8Array
@@ -95,7 +97,7 @@ export interface Opened {
 /**
  * The result of the check for replays. In two cases, the sender must first answer a challenge:
  *
- * - `Unproven`: the session is new to this node, which may have accepted the envelope before a restart.
+ * - `Unproven`: the series is new to this node, which may have accepted the envelope before a restart.
  * - `StaleClock`: the timestamp differs from the expected time by more than 30 s.
  */
 export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
@@ -112,18 +114,18 @@ export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
  */
 export type StaleCause = "Copy" | "Clock" | "Delay"
 
-export class Sessions {
+export class Envelopes {
   readonly #cipher: Cipher["Service"]
   readonly #clock: Clock
   readonly #seed: Redacted.Redacted<Uint8Array>
   #draws = 0
-  /** The sessions of this process, by the fingerprint of their key. */
-  readonly #own = new RecentMap<string, OwnSession>(maxKeys)
-  readonly #peers = new Map<string, Session>()
+  /** The series of this process, by the fingerprint of their key. */
+  readonly #own = new RecentMap<string, OwnSeries>(maxKeys)
+  readonly #peers = new Map<string, Series>()
   readonly #nonce = new Uint8Array(12)
   /**
    * The monotonic time since which this node has recorded the envelopes that it accepts. This is its start, or the last
-   * time that it has forgotten all sessions.
+   * time that it has forgotten all series.
    */
   #completeSince: number
 
@@ -164,26 +166,26 @@ export class Sessions {
   // ---------------------------------------------------------------------------
 
   seal(key: Key, purpose: Purpose, plaintext: Uint8Array): Uint8Array {
-    const session = this.#advance(key)
-    const timestamp = session.timestamp + (purpose === "control" ? 1 : 0)
-    const [ciphertext, tag] = session.cipher.seal(this.#nonceOf(timestamp), plaintext)
+    const series = this.#advance(key)
+    const timestamp = series.timestamp + (purpose === "control" ? 1 : 0)
+    const [ciphertext, tag] = series.cipher.seal(this.#nonceOf(timestamp), plaintext)
     const envelope = new Uint8Array(overhead + plaintext.length)
     envelope.set(key.id)
-    envelope.set(session.id, keyIdSize)
+    envelope.set(series.id, keyIdSize)
     writeTimestamp(envelope, timestampAt, timestamp)
     envelope.set(ciphertext, headerSize)
     envelope.set(tag, headerSize + ciphertext.length)
     return envelope
   }
 
-  /** Returns the session for a key, with a new even timestamp. Starts a new session if the wall clock has jumped. */
-  #advance(key: Key): OwnSession {
+  /** Returns the series for a key, with a new even timestamp. Starts a new series if the wall clock has jumped. */
+  #advance(key: Key): OwnSeries {
     const now = this.#now()
     const wallClock = this.#wallClock()
-    const session = this.#own.get(key.fingerprint)
-    if (session !== undefined) {
-      session.timestamp = Math.max(session.timestamp + 2, even(session.offset + now))
-      if (session.timestamp < timestamps && Math.abs(session.timestamp - wallClock) < tolerance / 2) return session
+    const series = this.#own.get(key.fingerprint)
+    if (series !== undefined) {
+      series.timestamp = Math.max(series.timestamp + 2, even(series.offset + now))
+      if (series.timestamp < timestamps && Math.abs(series.timestamp - wallClock) < tolerance / 2) return series
     }
     const id = this.#random(idSize)
     const started = { id, cipher: this.#cipherOf(key, id), offset: wallClock - now, timestamp: even(wallClock) }
@@ -200,26 +202,26 @@ export class Sessions {
     const id = envelope.subarray(keyIdSize, timestampAt)
     const timestamp = readTimestamp(envelope, timestampAt)
     for (const key of keys) {
-      // Look the session up by both the cluster key and the session id. With the id alone, a peer could keep using its
-      // session after the cluster key of that session was removed.
+      // Look the series up by both the cluster key and the session id. With the id alone, a peer could keep using its
+      // series after the cluster key of that series was removed.
       const name = key.fingerprint + toText(id)
       const known = this.#peers.get(name)
       const cipher = known?.cipher ?? this.#cipherOf(key, id)
       const plaintext = cipher.open(this.#nonceOf(timestamp), envelope.subarray(headerSize))
       if (plaintext === undefined) continue
-      const session = known ?? this.#add(name, key, cipher)
-      return { session, timestamp, purpose: timestamp % 2 === 1 ? "control" : "data", plaintext }
+      const series = known ?? this.#add(name, key, cipher)
+      return { series, timestamp, purpose: timestamp % 2 === 1 ? "control" : "data", plaintext }
     }
     return undefined
   }
 
-  #add(name: string, key: Key, cipher: Keyed): Session {
-    if (this.#peers.size >= maxSessions) {
-      // too many sessions: forget them all, as if this node had restarted
+  #add(name: string, key: Key, cipher: Keyed): Series {
+    if (this.#peers.size >= maxSeries) {
+      // too many series: forget them all, as if this node had restarted
       this.#peers.clear()
       this.#completeSince = this.#now()
     }
-    const session = {
+    const series = {
       key,
       cipher,
       window: new ReplayWindow(),
@@ -227,8 +229,8 @@ export class Sessions {
       notBefore: Infinity,
       challenge: undefined
     }
-    this.#peers.set(name, session)
-    return session
+    this.#peers.set(name, series)
+    return series
   }
 
   // ---------------------------------------------------------------------------
@@ -236,24 +238,24 @@ export class Sessions {
   // ---------------------------------------------------------------------------
 
   /** Checks an envelope, and records it if it is fresh. */
-  admit({ session, timestamp }: Opened): Freshness {
+  admit({ series, timestamp }: Opened): Freshness {
     const now = this.#now()
-    const offset = session.offset ?? this.#wallClock() - now
+    const offset = series.offset ?? this.#wallClock() - now
     if (Math.abs(timestamp - offset - now) > tolerance) return "StaleClock"
-    if (session.offset === undefined) {
+    if (series.offset === undefined) {
       // Require a challenge unless the timestamp is at least `tolerance` later than the start of this node's records.
       // The peer's clock may be ahead by that much, so an envelope with an earlier timestamp may be older than the
       // records.
       const notBefore = offset + this.#completeSince + tolerance
       if (timestamp < notBefore || now < this.#completeSince + tolerance) return "Unproven"
-      session.offset = offset
-      session.notBefore = notBefore
+      series.offset = offset
+      series.notBefore = notBefore
     }
-    return timestamp >= session.notBefore && session.window.accept(timestamp) ? "Fresh" : "Replay"
+    return timestamp >= series.notBefore && series.window.accept(timestamp) ? "Fresh" : "Replay"
   }
 
   /** Explains an envelope for which `admit` has just returned `StaleClock`. */
-  causeOfStale({ session: { offset, window }, timestamp }: Opened): StaleCause {
+  causeOfStale({ series: { offset, window }, timestamp }: Opened): StaleCause {
     if (window.refuses(timestamp)) return "Copy"
     const wallClock = this.#wallClock()
     const sealedAt = timestamp - (offset ?? wallClock - this.#now())
@@ -271,7 +273,7 @@ export class Sessions {
    * only that the envelope or the proof took long to arrive. Such an envelope seems to have been sent after this process
    * started, so the caller does not warn of a replay.
    */
-  isLate({ session: { notBefore, offset }, timestamp }: Opened): boolean {
+  isLate({ series: { notBefore, offset }, timestamp }: Opened): boolean {
     if (offset === undefined || timestamp - offset < this.#completeSince) return false
     return timestamp < notBefore || this.#now() - (timestamp - offset) > tolerance
   }
@@ -280,12 +282,12 @@ export class Sessions {
    * Returns the cookie that the peer must send back to prove that it is running now. Returns `undefined` if the address
    * has just been challenged.
    */
-  challenge(session: Session, to: Address): Uint8Array | undefined {
+  challenge(series: Series, to: Address): Uint8Array | undefined {
     const now = this.#now()
-    if (session.challenge === undefined || now - session.challenge.at > challengeTimeout) {
-      session.challenge = { cookie: this.#random(cookieSize), at: now, sentAt: now }
+    if (series.challenge === undefined || now - series.challenge.at > challengeTimeout) {
+      series.challenge = { cookie: this.#random(cookieSize), at: now, sentAt: now }
     }
-    const { challenge } = session
+    const { challenge } = series
     // compare the address, so that replays from other addresses cannot suppress the challenge to the real peer
     if (challenge.sentTo === to && now - challenge.sentAt < repeatAfter) return undefined
     challenge.sentTo = to
@@ -296,17 +298,17 @@ export class Sessions {
   /**
    * Returns whether a cookie answers the challenge. A correct answer also tells this node the time on the peer's clock.
    */
-  prove({ session, timestamp }: Opened, cookie: Uint8Array): boolean {
+  prove({ series, timestamp }: Opened, cookie: Uint8Array): boolean {
     const now = this.#now()
-    const { challenge } = session
+    const { challenge } = series
     if (challenge === undefined || now - challenge.at > challengeTimeout) return false
     if (!timingSafeEqual(challenge.cookie, cookie)) return false
     // Set `notBefore` to the start of this node's records, on the peer's clock. For example, the records began 5 s
     // before the challenge. The proof was sealed after the challenge. So an envelope that is at most 5 s older than the
     // proof was sealed after the records began, and the records show whether it is a replay.
-    if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)
-    session.offset = timestamp - now
-    session.challenge = undefined
+    if (series.offset === undefined) series.notBefore = timestamp - (challenge.at - this.#completeSince)
+    series.offset = timestamp - now
+    series.challenge = undefined
     return true
   }
 }
