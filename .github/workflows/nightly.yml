@@ -21,7 +21,7 @@ jobs:
           - script: test:scale --shard 3/3
           - script: test:upgrade
           - { script: "test --coverage", report: coverage, path: coverage }
-          - { script: "test:mutation", report: mutation, path: build/mutation, minutes: 30 }
+          - { script: "test:mutation", report: mutation, path: build/mutation, minutes: 45 }
     name: ${{ matrix.script }}
     env:
       # Each night has other seeds, and a re-run repeats them. The mutation test keeps its seeds, so that its score

@@ -1,28 +1,8 @@
 /**
  * Suspicions (SWIM §4.2): a suspected member is declared dead if it does not refute the suspicion in time.
  *
- * For example, n2 suspects n5 in a cluster of 10 members with the default options of Swim. At this node:
- *
- * 1. The suspicion timeout starts at 24 s. The timeout is long, because n2 itself may have the problem.
- * 2. Other nodes suspect n5 too. The first such confirmation shortens the timeout to 11 s, and the second to the
- *    minimum of 4 s (Lifeguard §IV-B).
- * 3. After 2 to 3 s, this node "checks" n5: it asks its own failure detector whether n5 responds. The check ends just
- *    before the timeout. So it does not delay the detection of a crash, and a slow member that refutes in time gets no
- *    checks, each of which would open a connection to it.
- * 4. The timeout expires. If n5 has failed the check, this node declares it dead. Otherwise it checks n5 again, and n5
- *    gets more time if it answers, whatever other nodes report.
- *
- * A process that lacks CPU time answers every check too late, but it keeps sending its own messages. So n5 also gets
- * more time in step 4 while its messages arrive, up to the 24 s of step 1.
- *
- * In a large cluster, the checks of all nodes would flood n5. So step 3 sends only a "single ping" there. If the ping
- * gets no answer, and another node reports that n5 is dead, this node accepts the death. Without such a report, it runs
- * the full check in step 4.
- *
- * A node with bad local health (a score above 0) probably loses messages itself, so it waits longer for a refutation.
- *
  * This file keeps the suspicions of a node, and connects each one to the timers, the failure detector and the member
- * table. The rules are in `suspicion.ts` and `suspicionTimeout.ts`.
+ * table. The rules, and an example, are in `suspicion.ts` and `suspicionTimeout.ts`.
  */
 import * as MembershipMetrics from "../../metrics.ts"
 import type { MembershipState } from "../membershipState.ts"
