@@ -54,11 +54,12 @@ export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent)
       })
 
     return {
-      onRumor: (rumor, from, counter, requested) => {
+      onRumor: (rumor, arrival) => {
+        const { from } = arrival
         localPublishTime = rumor.localPublishTime
         arrivedIn = round()
         if (from !== undefined) report({ _tag: "Heard", from, round: arrivedIn })
-        instance.onRumor(rumor, from, counter, requested)
+        instance.onRumor(rumor, arrival)
         awaitRound()
       },
       onDuplicate: (rumor, from, counter) => {

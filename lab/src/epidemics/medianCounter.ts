@@ -19,7 +19,14 @@
  * without rumors.
  */
 import type { Address } from "@effect-gossip/core/Address"
-import type { Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "@effect-gossip/core/broadcast/Strategy"
+import type {
+  Arrival,
+  Host,
+  Rumor,
+  Strategy,
+  StrategyInstance,
+  StrategyMessage
+} from "@effect-gossip/core/broadcast/Strategy"
 
 export interface Options {
   /** The highest counter in state B. Default: ln ln n, rounded up. */
@@ -81,7 +88,7 @@ class MedianCounter implements StrategyInstance {
     host.requestRounds()
   }
 
-  onRumor(rumor: Rumor, from: Address | undefined, counter: number | undefined): void {
+  onRumor(rumor: Rumor, { counter, from }: Arrival): void {
     this.#updateRound()
     this.#active.set(rumor.id, {
       rumor,

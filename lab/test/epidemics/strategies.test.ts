@@ -61,7 +61,7 @@ class TestHost implements Host {
     const known = this.rumors.get(id)
     if (known !== undefined) return this.instance.onDuplicate(known, from!, counter)
     this.rumors.set(id, rumor(id, size))
-    this.instance.onRumor(this.rumors.get(id)!, from, counter, false)
+    this.instance.onRumor(this.rumors.get(id)!, { from, counter, requested: false })
   }
 
   /**

@@ -76,7 +76,10 @@ export interface Rumor {
   readonly origin: string
   /** The time of publication as Unix time in milliseconds, according to the clock of `origin`. */
   readonly publishedAt: number
-  /** The time of publication on this node's monotonic clock, calculated from the age of the rumor. */
+  /**
+   * The time of publication, calculated from the age of the rumor. It is on the clock of `Host.now`, which never goes
+   * back, and also counts the time for which the computer has slept.
+   */
   readonly localPublishTime: number
   /** Number of hops from the origin: 0 at the origin, 1 at a node that got the rumor directly from the origin. */
   readonly hops: number
@@ -111,6 +114,21 @@ export interface PushOptions {
   readonly counter?: number
   /** Whether the peer has requested the rumor. */
   readonly requested?: boolean
+}
+
+/**
+ * Tells a strategy how a new rumor has reached this node.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Arrival {
+  /** The sender. `undefined` if this node has published the rumor. */
+  readonly from: Address | undefined
+  /** The `counter` in the {@link PushOptions} of the sender. */
+  readonly counter: number | undefined
+  /** Whether this node had requested the rumor. */
+  readonly requested: boolean
 }
 
 /**
@@ -192,12 +210,8 @@ export interface StrategyInstance {
   /**
    * Handles a new rumor. If this node publishes a rumor while it has no members, the call can wait until the first
    * member appears.
-   *
-   * @param from the sender. `undefined` if this node has published the rumor
-   * @param counter the `counter` in the {@link PushOptions} of the sender
-   * @param requested whether this node had requested the rumor
    */
-  readonly onRumor: (rumor: Rumor, from: Address | undefined, counter: number | undefined, requested: boolean) => void
+  readonly onRumor: (rumor: Rumor, arrival: Arrival) => void
   /** Handles a rumor that a peer has pushed although this node already has it. */
   readonly onDuplicate: (rumor: Rumor, from: Address, counter: number | undefined) => void
   readonly receive: (message: StrategyMessage, from: Address) => void

@@ -96,7 +96,8 @@ export const make = Effect.fnUntraced(
     const reportDefect = yield* ReportDefect
     const selection = Option.getOrUndefined(yield* Effect.serviceOption(PeerSelection))
     const strategies = yield* builtInStrategies
-    const subscriptions = new Map<string, Subscription>()
+    /** The topics that are taken. A reserved one has no `onRumor`. */
+    const subscriptions = new Map<string, Partial<Subscription>>()
     const topicStrategies = new Map<string, Strategy>()
 
     const machine = (): BroadcastMachine => attached.machine().broadcast
@@ -105,7 +106,7 @@ export const make = Effect.fnUntraced(
     const deliver = (rumor: Rumor): void => {
       // Catch the defect of a subscriber, because it would otherwise restart the protocol for all topics.
       try {
-        subscriptions.get(rumor.topic)?.onRumor(rumor)
+        subscriptions.get(rumor.topic)?.onRumor?.(rumor)
       } catch (defect) {
         node.drop("SubscriberDefect")
         reportDefect(`the subscriber of topic ${rumor.topic}`, Cause.die(defect))
@@ -158,7 +159,7 @@ export const make = Effect.fnUntraced(
       complete()
     }))
 
-    const subscribe = Effect.fnUntraced(function*(topic: string, subscription: Subscription) {
+    const subscribe = Effect.fnUntraced(function*(topic: string, subscription: Partial<Subscription>) {
       yield* decode(TopicArgument, { topic })
       yield* Effect.acquireRelease(
         Effect.suspend(() =>
@@ -180,6 +181,9 @@ export const make = Effect.fnUntraced(
       )
     })
 
+    /** Takes the name of a topic, and sets its strategy, for an upper layer that delivers the rumors itself. */
+    const reserve = (topic: string, strategy: Strategy | undefined) => subscribe(topic, { strategy })
+
     const service = Broadcast.of({
       publish,
       publishInStep,
@@ -188,6 +192,6 @@ export const make = Effect.fnUntraced(
       settings,
       reports: Effect.sync(() => machine().reports())
     })
-    return { service, attached }
+    return { service, attached, reserve }
   }
 )

@@ -5,6 +5,15 @@
  * it does not notice a loss. The folder `topic` (the _upper layer_) adds both. It numbers its rumors, and calls them
  * _batches_. The two state machines run as one protocol of the node and call each other directly, so a defect in one of
  * them restarts both.
+ *
+ * Calls go in both directions, and can nest. For example, this is one step of `publish`:
+ *
+ * ```text
+ * upper layer                  lower layer
+ *   createBatch, spread   ->
+ *                         <-   onBatch     the node's own subscribers get the batch
+ *                         <-   isSlow      while the strategy sends the batch to each peer
+ * ```
  */
 import type { Address } from "../Address.ts"
 import type { Rumor } from "./Strategy.ts"
@@ -12,7 +21,7 @@ import type { Rumor } from "./Strategy.ts"
 /** The operations of the broadcast protocol that the upper layer calls. */
 export interface LowerLayer {
   /** The time of the event that the node is handling, in milliseconds, on the clock of `Rumor.localPublishTime`. */
-  readonly now: number
+  readonly rumorTime: number
   /**
    * Whether the cluster publishes so many messages that the upper layer should collect all of them in batches, instead
    * of sending the first one immediately.

@@ -10,7 +10,7 @@ import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
 const entry = { key: Schema.String, value: Schema.Int }
 
 it("with a broken ring, a write arrives in each map, also if the maps do not fit into one summary", () => {
-  // With 62 maps, the rotation of the summaries repeats after 31 turns: 30 for the successor, and one for a random member.
+  // With 62 maps, the rotation of the summaries repeats after 31 rounds: 30 for the successor, and one for a random member.
   const maps = Array.from({ length: 62 }, (_, index) => {
     class Prices extends ReplicatedMap.Service<Prices>()(`test/Prices${index}`, entry) {}
     return Prices

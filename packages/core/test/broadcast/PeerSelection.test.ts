@@ -129,22 +129,26 @@ describe("shuffled round-robin", () => {
     },
     ({ counts, nodes, seed }) => {
       const selector = PeerSelection.shuffledRoundRobin.make("self", numbered(nodes), generator(`${seed}`))
-      const turns: Array<string> = []
-      for (let call = 0; turns.length < 6 * nodes; call++) {
-        turns.push(...ids(selector.next(counts[call % counts.length]!)))
+      const choices: Array<string> = []
+      for (let call = 0; choices.length < 6 * nodes; call++) {
+        choices.push(...ids(selector.next(counts[call % counts.length]!)))
       }
       for (let index = 0; index < nodes; index++) {
         let last = -1
-        for (let turn = turns.indexOf(`n${index}`); turn !== -1; turn = turns.indexOf(`n${index}`, turn + 1)) {
-          assert.isBelow(turn - last, 2 * nodes)
-          last = turn
+        for (
+          let position = choices.indexOf(`n${index}`);
+          position !== -1;
+          position = choices.indexOf(`n${index}`, position + 1)
+        ) {
+          assert.isBelow(position - last, 2 * nodes)
+          last = position
         }
-        assert.isBelow(turns.length - last, 2 * nodes)
+        assert.isBelow(choices.length - last, 2 * nodes)
       }
     }
   )
 
-  it("a new member gets its turn before any peer is chosen again", () => {
+  it("a new member is chosen before any peer is chosen again", () => {
     const peers = numbered(10)
     const selector = PeerSelection.shuffledRoundRobin.make("self", peers, generator("new"))
     const before = ids(selector.next(4))

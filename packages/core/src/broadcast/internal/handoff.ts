@@ -11,7 +11,7 @@
  *                            <-   HandoffResponse, lacking nothing
  * ```
  *
- * Without the handoff, a rolling restart could remove the last copy of a rumor, because new nodes do not fetch the
+ * Without the handoff, a rolling deploy could remove the last copy of a rumor, because new nodes do not fetch the
  * rumors from before their start.
  *
  * A node hands off its own rumors, and the rumors that it has _adopted_. It adopts a rumor when a leaving node hands
@@ -24,7 +24,7 @@ import { IdSet } from "../../internal/idMap.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import { isFireAndForget } from "../fireAndForget.ts"
 import type { Environment } from "./environment.ts"
-import { type HandoffRequest, type HandoffResponse, packIds, unpackIds } from "./messages.ts"
+import { type HandoffRequest, type HandoffResponse, idsOf, packIds } from "./messages.ts"
 import type { PendingRequests } from "./pull/pendingRequests.ts"
 
 /** Maximum number of rumors in one request. */
@@ -89,7 +89,7 @@ export class RumorHandoff {
   request(peer: Peer, ids: ReadonlyArray<number>, complete: (receipt: Receipt | undefined) => void): void {
     this.#environment.context.request(peer.address, { _tag: "HandoffRequest", ids: packIds(ids) }, (response) => {
       if (response?._tag !== "HandoffResponse") return complete(undefined)
-      const lackingIds = new IdSet(unpackIds(response.lacking)!)
+      const lackingIds = new IdSet(idsOf(response.lacking))
       const lacking = ids.filter((id) => lackingIds.has(id) && this.#isWithinRetention(id))
       complete({ lacking, isLeaving: response.leaving })
     })
@@ -98,7 +98,7 @@ export class RumorHandoff {
   /** Takes over the listed rumors that this node has, and begins to fetch the others. */
   respond(from: Address, request: typeof HandoffRequest.Type): typeof HandoffResponse.Type {
     const { options, store } = this.#environment
-    const ids = unpackIds(request.ids)!.slice(0, maxHandoffIds)
+    const ids = idsOf(request.ids).slice(0, maxHandoffIds)
     for (const id of ids) {
       const held = store.get(id)
       if (held !== undefined) held.isAdopted = true

@@ -16,9 +16,9 @@ export const maxBatchMessages = 4096
 // -----------------------------------------------------------------------------
 
 export interface Header {
-  /** Identifies the publishing process: a random number of 32 bits, which changes when the publisher restarts. */
-  readonly session: number
-  /** The position of the batch among those of its session and topic, from 1. */
+  /** Identifies the publishing process: a random number of 32 bits, which each new process chooses. */
+  readonly processId: number
+  /** The position of the batch among those of its process and topic, from 1. */
   readonly number: number
   /** Time since the previous batch, in whole milliseconds. */
   readonly sincePrevious: number
@@ -30,12 +30,12 @@ export const maxNumber = 0xffff_ffff_ffff
 /** Upper bound for the size of a header, in bytes. */
 export const maxHeaderSize = 24
 
-export const writeHeader = ({ number, session, sincePrevious }: Header): Uint8Array =>
-  new Writer(4 + numberSize(number) + numberSize(sincePrevious)).uint32(session).number(number).number(sincePrevious)
+export const writeHeader = ({ number, processId, sincePrevious }: Header): Uint8Array =>
+  new Writer(4 + numberSize(number) + numberSize(sincePrevious)).uint32(processId).number(number).number(sincePrevious)
     .done()
 
 const header = (reader: Reader): Header => {
-  const read = { session: reader.uint32(), number: reader.number(), sincePrevious: reader.number() }
+  const read = { processId: reader.uint32(), number: reader.number(), sincePrevious: reader.number() }
   if (read.number === 0 || read.number > maxNumber) throw new Malformed("a number from 1 to 2^48 - 1")
   return read
 }

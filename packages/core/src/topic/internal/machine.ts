@@ -28,8 +28,8 @@
  * This machine contains the machine of the broadcast protocol, and passes the messages of that protocol on to it.
  *
  * Some terms: a _gap_ tells a subscriber that it has missed messages. The _window_ is the amount of unacknowledged data
- * that a member may have (see `log.ts`). A _step_ is one call of this machine, and a _turn_ is one turn of the event
- * loop, which can contain many steps. A _defect_ is an exception in a step, after which the node restarts the machine.
+ * that a member may have (see `log.ts`). A _step_ is one call of this machine, and a _turn_ is one iteration of the
+ * node's loop, which can contain many steps. A _defect_ is an exception in a step, after which the protocol restarts.
  */
 import * as Schema from "effect/Schema"
 import type { Address } from "../../Address.ts"
@@ -38,12 +38,13 @@ import type { Rumor } from "../../broadcast/Strategy.ts"
 import type { UpperLayer } from "../../broadcast/upperLayer.ts"
 import type { Machine, MemberChange, Protocol, ProtocolContext, Sender } from "../../node/Protocol.ts"
 import { concat, lossMarker, readHeader, writeHeader } from "./batch.ts"
-import type { Environment, GapCause, Options } from "./environment.ts"
+import type { Environment, Options } from "./environment.ts"
+import type { GapCause } from "./gaps.ts"
 import { Logs } from "./log.ts"
 import * as Topic from "./messages.ts"
 import { checkInterval, Outages } from "./outages/outages.ts"
-import { OpenBatch, Outbox, type Submission } from "./outbox.ts"
 import { Publisher, type PublisherState } from "./publisher.ts"
+import { OpenBatch, PublishQueue, type Submission } from "./publishQueue.ts"
 import { makeReceiverState, Receiver, type ReceiverState } from "./receiver.ts"
 
 const Message = Schema.Union([...Broadcast.Message.members, ...Topic.Message.members])
@@ -52,18 +53,18 @@ type Message = typeof Message.Type
 
 const none: ReadonlyArray<never> = []
 
-/** The state that survives a restart after a defect. */
+/** The state that survives a restart of the protocol after a defect. */
 interface SavedState {
   readonly broadcast: Broadcast.SavedState
   readonly publisher: PublisherState
   readonly receiver: ReceiverState
-  readonly outbox: Outbox
+  readonly publishQueue: PublishQueue
   readonly outages: Outages
 }
 
 export class TopicMachine implements Machine<Message>, UpperLayer {
   readonly broadcast: Broadcast.BroadcastMachine
-  readonly outbox: Outbox
+  readonly publishQueue: PublishQueue
   readonly #environment: Environment
   readonly #publisher: Publisher
   readonly #receiver: Receiver
@@ -78,18 +79,20 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
     options: Options,
     saved?: SavedState
   ) {
-    // the casts are safe, because the broadcast machine sends only its own messages, and checks the tag of each
-    // response
+    // The cast only narrows the type of a response. It is safe, because the broadcast machine checks the tag of each.
     const broadcastContext = context as ProtocolContext<Broadcast.Message>
     this.broadcast = new Broadcast.BroadcastMachine(broadcastContext, broadcastOptions, this, saved?.broadcast)
-    this.#environment = { context: context as ProtocolContext<Topic.Message>, options, broadcast: this.broadcast }
-    this.outbox = saved?.outbox ?? new Outbox()
+    this.#environment = { context, options, broadcast: this.broadcast }
+    this.publishQueue = saved?.publishQueue ?? new PublishQueue()
     this.#publisher = new Publisher(
       this.#environment,
-      { hasWaiting: (topic) => this.outbox.hasWaiting(topic), acceptWaiting: (topic) => this.#acceptWaiting(topic) },
+      {
+        hasWaiting: (topic) => this.publishQueue.hasWaiting(topic),
+        acceptWaiting: (topic) => this.#acceptWaiting(topic)
+      },
       saved?.publisher ?? { logs: new Logs(options), topics: new Map() }
     )
-    this.#receiver = new Receiver(this.#environment, saved?.receiver ?? makeReceiverState(this.broadcast.now))
+    this.#receiver = new Receiver(this.#environment, saved?.receiver ?? makeReceiverState(this.broadcast.rumorTime))
     this.#outages = saved?.outages ?? new Outages(options)
     this.#isRestart = saved !== undefined
   }
@@ -103,7 +106,7 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
       broadcast: this.broadcast.saveState(),
       publisher: this.#publisher.state,
       receiver: this.#receiver.state,
-      outbox: this.outbox,
+      publishQueue: this.publishQueue,
       outages: this.#outages
     }
   }
@@ -111,7 +114,7 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
   start(): void {
     // Any defect may have destroyed a batch or a gap on its way to the subscribers, so each restart causes a gap.
     // Report the gap first, so that the subscribers get it even if the code below throws at every restart.
-    if (this.#isRestart) this.#reportGap(this.broadcast.now, "Defect")
+    if (this.#isRestart) this.#reportGap(this.broadcast.rumorTime, "Defect")
     this.broadcast.start()
     this.#publisher.start()
     this.#receiver.resume()
@@ -129,6 +132,7 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
   // ---------------------------------------------------------------------------
 
   receive(sender: Sender, message: Message, encoded: Uint8Array, attachment?: Uint8Array): void {
+    if (!Topic.isTopicMessage(message)) return this.broadcast.receive(sender, message, encoded, attachment)
     switch (message._tag) {
       case "BatchAck":
       case "BatchNack":
@@ -138,14 +142,11 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
       case "BatchGap":
         // `sender.member` is defined, because the node accepts these messages only from members.
         return this.#receiver.receive(sender.member!, message)
-      default:
-        return this.broadcast.receive(sender, message, encoded, attachment)
     }
   }
 
   respond(sender: Sender, request: Message): Message | undefined {
-    // the cast is safe, because the broadcast machine refuses a request with a tag that it does not know
-    return this.broadcast.respond(sender, request as Broadcast.Message)
+    return Topic.isTopicMessage(request) ? undefined : this.broadcast.respond(sender, request)
   }
 
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
@@ -163,7 +164,7 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
   }
 
   onMember(change: MemberChange): void {
-    this.#outages.onMember(change, this.broadcast.now, this.#lastContact(change.id))
+    this.#outages.onMember(change, this.broadcast.rumorTime, this.#lastContact(change.id))
     if (change.status !== "Alive") this.#receiver.forget(change.address)
     // Tell the broadcast machine first. It then sends the rumors that this node has published while it had no members,
     // before the publisher can send newer ones.
@@ -202,27 +203,27 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
   }
 
   get hasOpenBatches(): boolean {
-    return this.outbox.openBatches.size > 0
+    return this.publishQueue.openBatches.size > 0
   }
 
   flush(): void {
-    for (const topic of this.outbox.openBatches.keys()) this.#closeBatch(topic)
+    for (const topic of this.publishQueue.openBatches.keys()) this.#closeBatch(topic)
   }
 
   // ---------------------------------------------------------------------------
   // publishing
   // ---------------------------------------------------------------------------
 
-  /** Handles a call of `publish`, whose message is in the outbox. Calls `onAccepted` when the message is in a batch. */
+  /** Handles a call of `publish`, whose message is in the queue. Calls `onAccepted` when the message is in a batch. */
   publish(submission: Submission, onAccepted: () => void): void {
     const { topic } = submission
     // The step of an earlier `publish` call takes all waiting messages, so this message may already be in a batch.
-    if (this.outbox.isWaiting(submission)) submission.onAccepted = onAccepted
+    if (this.publishQueue.isWaiting(submission)) submission.onAccepted = onAccepted
     else onAccepted()
     this.#acceptWaiting(topic)
     // Open a batch now, because the caller continues within this turn, and often publishes again. It can add its next
     // message to an open batch without waiting for another step.
-    if (!this.outbox.openBatches.has(topic) && !this.#mustWait(topic)) this.#openBatch(topic)
+    if (!this.publishQueue.openBatches.has(topic) && !this.#publisher.mustWait(topic)) this.#openBatch(topic)
   }
 
   /** Call this function when the back-pressure of a subscriber has ended. */
@@ -234,10 +235,10 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
   /** Moves waiting messages into batches, until their topic must wait. Without a topic, it does so for all topics. */
   #acceptWaiting(topic?: string): void {
     if (topic === undefined) {
-      for (const topic of this.outbox.waitingTopics()) this.#acceptWaiting(topic)
+      for (const topic of this.publishQueue.waitingTopics()) this.#acceptWaiting(topic)
       return
     }
-    for (const submission of this.outbox.waiting(topic)) {
+    for (const submission of this.publishQueue.waiting(topic)) {
       const isAccepted = this.#tryAccept(submission)
       if (!isAccepted) return
     }
@@ -245,15 +246,15 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
 
   #tryAccept(submission: Submission): boolean {
     const { message, topic } = submission
-    let batch = this.outbox.openBatches.get(topic)
+    let batch = this.publishQueue.openBatches.get(topic)
     const isFirstOfTurn = batch === undefined
     if (batch === undefined || !batch.hasRoomFor(message)) {
       this.#closeBatch(topic)
-      if (this.#mustWait(topic)) return false
+      if (this.#publisher.mustWait(topic)) return false
       batch = this.#openBatch(topic)
     }
     batch.add(message)
-    this.outbox.dequeue(submission)
+    this.publishQueue.dequeue(submission)
     // Under low load, send the first message of a turn at once. The further messages of the turn share the next batch.
     if (isFirstOfTurn && !this.broadcast.isLoadHigh) {
       this.#closeBatch(topic)
@@ -263,14 +264,9 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
     return true
   }
 
-  #mustWait(topic: string): boolean {
-    const subscription = this.#environment.options.subscriptions.get(topic)
-    return subscription?.hasBackPressure() === true || this.#publisher.mustWait(topic)
-  }
-
   #openBatch(topic: string): OpenBatch {
     const batch = new OpenBatch(this.#publisher.maxBatchSize(topic))
-    this.outbox.openBatches.set(topic, batch)
+    this.publishQueue.openBatches.set(topic, batch)
     if (!this.#isFlushScheduled) {
       this.#isFlushScheduled = true
       // a timer without a delay expires at the end of the turn
@@ -284,17 +280,17 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
 
   /** Publishes the open batch of a topic, if it has any messages. */
   #closeBatch(topic: string): void {
-    const batch = this.outbox.openBatches.get(topic)
+    const batch = this.publishQueue.openBatches.get(topic)
     if (batch === undefined) return
     const { messages } = batch
-    this.outbox.openBatches.delete(topic)
+    this.publishQueue.openBatches.delete(topic)
     if (messages.length === 0) return
     try {
       this.#publisher.append(topic, messages)
     } catch (defect) {
       // Do not retry the messages, because one of them may be the cause. The restart publishes a loss marker in
       // their place, which all subscribers report as a gap.
-      this.outbox.addLossMarker(topic)
+      this.publishQueue.addLossMarker(topic)
       throw defect
     }
   }
@@ -312,7 +308,7 @@ export class TopicMachine implements Machine<Message>, UpperLayer {
     if (this.#isWatchingOutages || options.subscriptions.size === 0) return
     this.#isWatchingOutages = true
     const check = () => {
-      const { now } = this.broadcast
+      const now = this.broadcast.rumorTime
       const lostUpTo = this.#outages.check(now, this.#lastContact(), context.members.size > 0)
       if (lostUpTo !== undefined) this.#reportGap(lostUpTo, "Outage")
       if (this.#outages.checkOverload(now, context.timeBehind())) this.#reportGap(now, "Overload")

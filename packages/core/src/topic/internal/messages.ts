@@ -14,9 +14,9 @@ import { Uint32, Uint48 } from "../../internal/fields.ts"
  */
 const batch = {
   topic: TopicName.pipe(fieldId(1)),
-  /** A random number that identifies the process of the publisher. */
+  /** The `processId` of the publisher (see `batch.ts`). Only the wire format calls it a session. */
   session: Uint32.pipe(fieldId(2)),
-  /** The position of the batch among those of its session and topic, from 1. */
+  /** The position of the batch among those of its process and topic, from 1. */
   number: Uint48.pipe(fieldId(3))
 }
 
@@ -60,6 +60,11 @@ export const BatchGap = Schema.TaggedStruct("BatchGap", { ...batch, age })
 export const Message = Schema.Union([LatestBatch, AckRequest, BatchAck, BatchNack, BatchGap])
 
 export type Message = typeof Message.Type
+
+const tags: ReadonlySet<string> = new Set(Message.members.map(({ fields }) => fields._tag.schema.literal))
+
+/** Tells the messages of this file from those of the broadcast protocol, with which they share one protocol. */
+export const isTopicMessage = (message: { readonly _tag: string }): message is Message => tags.has(message._tag)
 
 /** The messages with the given tags. */
 export type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>

@@ -9,11 +9,10 @@
  * - The member c has missed 20, and no later batch reveals that loss. So the publisher adds the message `LatestBatch`,
  *   with the number 20, to a datagram that it sends to c anyway.
  * - The member d owes an ack. While any member does, a timer _ticks_ every 200 ms, and the publisher asks for the
- *   missing acks. After 1 s without an answer, d is _stalled_, and `publish` does not wait for it.
+ *   missing acks. After 1 s without an answer, d is `Silent`, and `publish` does not wait for it.
  *
- * The acks also provide flow control. The _window_ of a member is the amount of data that it may leave unacknowledged
- * (see `log.ts`). For each member and topic, a `Progress` holds the last ack and a state: in sync, lagging (far
- * behind), overloaded (far behind for too long) or stalled.
+ * The acks also provide flow control. For each member and topic, a `Progress` holds the last ack. `flowControl.ts`
+ * decides from it which state the member has, and whether `publish` waits.
  */
 import * as Bytes from "effect/Bytes"
 import type { Address } from "../../Address.ts"
@@ -21,6 +20,7 @@ import type { Rumor } from "../../broadcast/Strategy.ts"
 import { encode, type MemberChange } from "../../node/Protocol.ts"
 import { maxHeaderSize, writeHeader } from "./batch.ts"
 import type { Environment } from "./environment.ts"
+import { isStalled, whyWait } from "./flowControl.ts"
 import type { Entry, Log, Logs } from "./log.ts"
 import { Message, type Of } from "./messages.ts"
 import { Progress, tickInterval } from "./progress.ts"
@@ -43,7 +43,7 @@ interface PublishedTopic {
   readonly members: Map<Address, Progress>
 }
 
-/** The state of a publisher that survives a restart after a defect. */
+/** The state of a publisher that survives a restart of the protocol after a defect. */
 export interface PublisherState {
   readonly logs: Logs
   readonly topics: Map<string, PublishedTopic>
@@ -87,25 +87,15 @@ export class Publisher {
   // publishing
   // ---------------------------------------------------------------------------
 
-  /**
-   * Returns whether `publish` must wait on a topic. It must wait in two cases:
-   *
-   * - The topic has pace setters, and each of them has a full window of unacknowledged batches. So the publisher runs
-   *   at the pace of the fastest one. Every member is a pace setter, unless it is stalled, or was too slow in the last
-   *   10 s while another member kept up. Such a member would slow the topic down whenever the fast members are away.
-   * - The log will soon evict a batch that a lagging member still lacks. This wait ends after at most about 4 s,
-   *   because the member then counts as overloaded.
-   */
+  /** Returns whether a topic must wait before it opens a new batch. */
   mustWait(topic: string): boolean {
-    let hasPaceSetter = false
-    let hasRoom = false
-    for (const progress of this.state.topics.get(topic)?.members.values() ?? []) {
-      if (progress.holdsUpPublisher) return true
-      if (!progress.canSetPace(this.#environment.context.now)) continue
-      hasPaceSetter = true
-      hasRoom ||= progress.hasRoomInWindow
-    }
-    return hasPaceSetter && !hasRoom
+    const { context, options } = this.#environment
+    const reason = whyWait({
+      now: context.now,
+      hasBackPressure: options.subscriptions.get(topic)?.hasBackPressure() === true,
+      members: this.state.topics.get(topic)?.members.values() ?? []
+    })
+    return reason !== undefined
   }
 
   /**
@@ -134,13 +124,13 @@ export class Publisher {
    * - A member that is in sync counts only under low load. Under high load, it is normal that such a member gets the
    *   batches from another member, and has no connection to this node. Small batches would then slow the whole topic
    *   down.
-   * - A stalled member never counts.
+   * - A silent or stuck member never counts.
    */
   #hasMemberWithoutConnection(topic: string): boolean {
     const { broadcast, context } = this.#environment
     const { isLoadHigh } = broadcast
     for (const { member, state } of this.state.topics.get(topic)?.members.values() ?? []) {
-      const limitsBatchSize = state === "InSync" ? !isLoadHigh : state !== "Stalled"
+      const limitsBatchSize = state === "InSync" ? !isLoadHigh : !isStalled(state)
       if (limitsBatchSize && !context.canStream(member.address)) return true
     }
     return false
@@ -164,10 +154,10 @@ export class Publisher {
   }
 
   #createBatch(topic: string, messages: ReadonlyArray<Uint8Array>): Rumor {
-    const { broadcast, context: { now }, options: { session } } = this.#environment
+    const { broadcast, context: { now }, options: { processId } } = this.#environment
     const { log } = this.state.topics.get(topic) ?? this.#addTopic(topic)
     const sincePrevious = Math.max(0, Math.floor(now - log.last.publishedAt))
-    const header = writeHeader({ session, number: log.last.number + 1, sincePrevious })
+    const header = writeHeader({ processId, number: log.last.number + 1, sincePrevious })
     return broadcast.createBatch(topic, Bytes.concat([header, ...messages]))
   }
 
@@ -257,9 +247,8 @@ export class Publisher {
   receive(from: Address, message: Of<"BatchAck" | "BatchNack">): void {
     const { context, options } = this.#environment
     const progress = this.state.topics.get(message.topic)?.members.get(from)
-    // `session` is a random number that identifies this process. Ignore a message with another session, because it is
-    // meant for a former process with the name of this node.
-    if (progress === undefined || message.session !== options.session) return
+    // Ignore a message that is meant for a former process with the name of this node.
+    if (progress === undefined || message.session !== options.processId) return
     if (message._tag === "BatchNack") return this.#resend(progress, message)
     const acknowledgedBefore = progress.acknowledged
     progress.onAck(message.number, context.now)
@@ -292,7 +281,7 @@ export class Publisher {
   /** Returns the fields with which a message names a batch. */
   #describe({ topic }: Log, { number, publishedAt }: Entry) {
     const { context, options } = this.#environment
-    return { topic, session: options.session, number, age: Math.max(0, Math.floor(context.now - publishedAt)) }
+    return { topic, session: options.processId, number, age: Math.max(0, Math.floor(context.now - publishedAt)) }
   }
 
   /**

@@ -5,17 +5,19 @@
  * the batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4. A _gap_ is the
  * report of a hole to the subscribers.
  *
- * A subscriber gets only the batches whose time (`localPublishTime`) is not before its start. But that time is an
+ * A subscriber gets only the batches whose time is not before its start. But that time is an
  * estimate, so three consecutive batches can have the times 100, 98 and 105. A subscriber that started at 99 would then
  * get the first and the third batch, and silently lose the second. To prevent this, the sequence raises the times of
  * its batches and gaps so that they never decrease: here to 100, 100 and 105.
+ *
+ * All times are on the clock of the rumors, which is that of `Rumor.localPublishTime`.
  */
 import type { Rumor } from "../../broadcast/Strategy.ts"
 
 /** The number of a batch, and the time at or before which it was published. */
 export interface Position {
   readonly number: number
-  readonly localPublishTime: number
+  readonly rumorTime: number
 }
 
 /** Gets the output of a sequence. */
@@ -23,9 +25,9 @@ export interface Consumer {
   /** Returns whether a batch waits for the earlier ones. */
   readonly isOrdered: () => boolean
   /** Returns the time from which batches are needed. The sequence does not wait for earlier ones. */
-  readonly since: () => number
+  readonly sinceRumorTime: () => number
   readonly onBatch: (rumor: Rumor) => void
-  readonly onGap: (localPublishTime: number) => void
+  readonly onGap: (rumorTime: number) => void
 }
 
 /** A batch that has overtaken a missing one. */
@@ -33,7 +35,7 @@ interface BufferedBatch {
   /** Undefined if the batch was already delivered, because the topic has no order. */
   readonly rumor: Rumor | undefined
   readonly size: number
-  readonly localPublishTime: number
+  readonly rumorTime: number
   /** The position of the preceding batch. If that batch is missing, it is the last batch of a hole. */
   readonly previous: Position
 }
@@ -43,7 +45,7 @@ export class Sequence {
   /** All batches before this number were delivered or skipped. */
   next = 1
   /** The newest batch that is known to exist. */
-  latest: Position = { number: 0, localPublishTime: -Infinity }
+  latest: Position = { number: 0, rumorTime: -Infinity }
   /** Total size of the payloads that wait, in bytes. */
   bufferedBytes = 0
   readonly #buffer = new Map<number, BufferedBatch>()
@@ -95,31 +97,31 @@ export class Sequence {
    * the predecessor of each buffered batch. These include the last batch of each hole.
    */
   lastPositionBefore(time: number): Position | undefined {
-    if (this.latest.localPublishTime <= time) return this.latest
+    if (this.latest.rumorTime <= time) return this.latest
     let last: Position | undefined
     for (const { previous } of this.#buffer.values()) {
-      if (previous.localPublishTime <= time && previous.number > (last?.number ?? 0)) last = previous
+      if (previous.rumorTime <= time && previous.number > (last?.number ?? 0)) last = previous
     }
     return last
   }
 
   /** Delivers a batch, or buffers it until the earlier ones have arrived. */
-  add(rumor: Rumor, position: Position, previousPublishTime: number): void {
-    const { localPublishTime, number } = position
+  add(rumor: Rumor, position: Position, previousRumorTime: number): void {
+    const { rumorTime, number } = position
     const isOrdered = this.consumer.isOrdered()
     if (!this.has(number)) {
-      const previous = { number: number - 1, localPublishTime: previousPublishTime }
+      const previous = { number: number - 1, rumorTime: previousRumorTime }
       this.learn(previous)
       if (number > this.latest.number) this.latest = position
       const size = rumor.payload.length
-      this.#buffer.set(number, { rumor: isOrdered ? rumor : undefined, size, localPublishTime, previous })
+      this.#buffer.set(number, { rumor: isOrdered ? rumor : undefined, size, rumorTime, previous })
       if (isOrdered) this.bufferedBytes += size
     }
     if (!isOrdered) {
       // On a topic without order, deliver the batch at once, even if the sequence has already skipped its number.
       this.consumer.onBatch({
         ...rumor,
-        localPublishTime: number < this.next ? localPublishTime : Math.max(this.#time, localPublishTime)
+        localPublishTime: number < this.next ? rumorTime : Math.max(this.#time, rumorTime)
       })
     }
     this.release()
@@ -130,7 +132,7 @@ export class Sequence {
    */
   learn(position: Position): void {
     if (position.number > this.latest.number) this.latest = position
-    const isNeeded = Math.max(this.#time, position.localPublishTime) >= this.consumer.since()
+    const isNeeded = Math.max(this.#time, position.rumorTime) >= this.consumer.sinceRumorTime()
     if (position.number < this.next || isNeeded) return
     for (const number of this.#buffer.keys()) if (number <= position.number) this.#take(number)
     this.next = position.number + 1
@@ -138,9 +140,9 @@ export class Sequence {
   }
 
   /** Reports a gap for the hole that ends at a position, but keeps waiting for its batches. */
-  reportGap({ localPublishTime, number }: Position): void {
+  reportGap({ rumorTime, number }: Position): void {
     if (number <= this.#reportedUpTo) return
-    this.consumer.onGap(Math.max(this.#time, localPublishTime))
+    this.consumer.onGap(Math.max(this.#time, rumorTime))
     this.#reportedUpTo = number
   }
 
@@ -152,10 +154,10 @@ export class Sequence {
     const earlierEnds = Array.from(this.#buffer.values(), ({ previous }) => previous)
       .filter(({ number }) => number < end.number)
       .toSorted((a, b) => a.number - b.number)
-    for (const { localPublishTime, number } of [...earlierEnds, end]) {
+    for (const { rumorTime, number } of [...earlierEnds, end]) {
       if (number < this.next) continue
-      this.#time = Math.max(this.#time, localPublishTime)
-      this.reportGap({ number, localPublishTime })
+      this.#time = Math.max(this.#time, rumorTime)
+      this.reportGap({ number, rumorTime })
       this.next = number + 1
       this.release()
     }
@@ -164,9 +166,9 @@ export class Sequence {
   /** Delivers the buffered batches that no longer have a hole before them. */
   release(): void {
     while (this.#buffer.has(this.next)) {
-      const { localPublishTime, rumor, size } = this.#take(this.next)
+      const { rumorTime, rumor, size } = this.#take(this.next)
       this.next++
-      this.#time = Math.max(this.#time, localPublishTime)
+      this.#time = Math.max(this.#time, rumorTime)
       if (rumor !== undefined) {
         this.#reportedUpTo = 0
         this.consumer.onBatch({ ...rumor, localPublishTime: this.#time })

@@ -59,20 +59,20 @@ const minNackDelay = 100
 
 const make = Effect.fnUntraced(function*(settings: Settings) {
   const { maxDetectionTime } = yield* LocalNode
-  const session = new Reader(yield* secretBytes(4)).uint32()
+  const processId = new Reader(yield* secretBytes(4)).uint32()
   const subscriptions = new Map<string, Subscription>()
   // Send no nacks (requests for missing batches) if anti-entropy is off, because such an application wants no repairs
   // at all.
   const hasAntiEntropy = settings.antiEntropy.mode !== "off"
 
-  const { attached, service: broadcast } = yield* Rumors.make(
+  const { attached, reserve, service: broadcast } = yield* Rumors.make(
     settings,
-    (broadcastOptions, now) =>
+    (broadcastOptions, readRumorTime) =>
       makeProtocol(broadcastOptions, {
         ...settings,
-        session,
+        processId,
         subscriptions,
-        now,
+        readRumorTime,
         maxDetectionTime,
         hasAntiEntropy,
         nackDelay: Math.max(minNackDelay, settings.antiEntropy.settling / 2),
@@ -82,34 +82,31 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
 
   /** Queues a message, and waits until the node's main loop has put it into a batch. */
   const submit: Topics["publish"] = (topic, message) => {
-    const { broadcast, outbox } = attached.machine()
+    const { broadcast, publishQueue } = attached.machine()
     const limit = Math.max(0, broadcast.maxPayloadSize(topic) - maxHeaderSize)
     if (message.length > limit) return fail(new PayloadTooLarge({ size: message.length, limit }))
     const { maxQueuedBytes } = settings
-    if (!outbox.canEnqueue(topic, message, maxQueuedBytes)) {
+    if (!publishQueue.canEnqueue(topic, message, maxQueuedBytes)) {
       return fail(new PublishQueueFull({ topic, limit: maxQueuedBytes }))
     }
-    const isBatchFull = outbox.openBatches.has(topic) && !outbox.hasWaiting(topic)
+    const isBatchFull = publishQueue.openBatches.has(topic) && !publishQueue.hasWaiting(topic)
     // Copy the message if the queue is long. It is a view of the encoder's buffer, and would otherwise keep the refused
     // messages in that buffer in memory.
-    const isQueueLong = 2 * outbox.queuedBytes > maxQueuedBytes
+    const isQueueLong = 2 * publishQueue.queuedBytes > maxQueuedBytes
     const submission = { topic, message: isQueueLong ? message.slice() : message }
-    outbox.enqueue(submission)
+    publishQueue.enqueue(submission)
     const accepted = attached.run<void>((machine, complete) => machine.publish(submission, complete))
     return Effect.ensuring(
-      // If the batch is full, wait for the next turn, so that the node can send the batch and other fibers can run.
+      // If the batch is full, yield first, so that the node can send the batch and other fibers can run.
       isBatchFull ? Effect.andThen(Effect.yieldNow, accepted) : accepted,
       // an interrupted call must not leave its message in the queue
-      Effect.sync(() => outbox.dequeue(submission))
+      Effect.sync(() => publishQueue.dequeue(submission))
     )
   }
 
   const subscribe = Effect.fnUntraced(
     function*(topic: string, subscription: Subscription, strategy: Strategy | undefined) {
-      // Subscribe to the raw rumors only to reserve the topic's name, and to set its strategy. `onRumor` is empty,
-      // because rumors arrive in any order. The state machine in `machine.ts` orders them, and passes them to
-      // `subscription`.
-      yield* broadcast.subscribe(topic, { strategy, onRumor: () => {} })
+      yield* reserve(topic, strategy)
       yield* Effect.acquireRelease(
         Effect.sync(() => subscriptions.set(topic, subscription)),
         () => Effect.sync(() => subscriptions.delete(topic))
@@ -122,8 +119,9 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
   const topics: Topics = {
     publish: (topic, message) =>
       Effect.suspend(() => {
-        // A defect can leave a batch open. Add nothing to it until the restart, because the node may never send it.
-        const isAdded = attached.isRunning() && attached.machine().outbox.tryAddToBatch(topic, message)
+        // A defect can leave a batch open. Add nothing to it until the protocol restarts, because the node may
+        // never send it.
+        const isAdded = attached.isRunning() && attached.machine().publishQueue.tryAddToBatch(topic, message)
         return isAdded ? Effect.void : submit(topic, message)
       }),
     subscribe,

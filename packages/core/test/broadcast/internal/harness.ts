@@ -65,7 +65,7 @@ export class Recorder implements Strategy {
   make(host: Host): StrategyInstance {
     this.hosts.push(host)
     return {
-      onRumor: (rumor, from, counter, requested) => {
+      onRumor: (rumor, { counter, from, requested }) => {
         this.calls.push(["onRumor", rumor.id, from, counter, requested])
         this.onRumor(rumor, host)
       },

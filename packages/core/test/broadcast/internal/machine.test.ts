@@ -53,8 +53,8 @@ describe("published rumors", () => {
     same.publish()
     // even with a random source that repeats itself, two ids must differ
     let draws = 0
-    const turns = new Lab({ random: { nextDoubleUnsafe: () => (draws++ % 7) / 7 } })
-    assert.notStrictEqual(turns.publish(), turns.publish())
+    const repeating = new Lab({ random: { nextDoubleUnsafe: () => (draws++ % 7) / 7 } })
+    assert.notStrictEqual(repeating.publish(), repeating.publish())
   })
 
   it("rumors from different nodes or processes have different ids, even if the seed is the same", () => {
@@ -339,7 +339,7 @@ describe("the strategy of a rumor", () => {
 
   it("a strategy stops when no topic uses it and its last rumor is forgotten", () => {
     const network = new Lab({ strategy: node })
-    for (let turn = 0; turn < 3; turn++) {
+    for (let round = 0; round < 3; round++) {
       own.onRound = () => true
       network.setStrategy("own", own)
       own.host.requestRounds()

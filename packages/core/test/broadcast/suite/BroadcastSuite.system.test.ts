@@ -20,7 +20,7 @@ const mail = (push: (host: Host, to: Parameters<Host["push"]>[0], rumor: Rumor) 
     name: "test",
     roundInterval: 1000,
     make: (host): StrategyInstance => ({
-      onRumor: (rumor, from) => {
+      onRumor: (rumor, { from }) => {
         if (from !== undefined) return
         for (const peer of host.selector.next(host.members.size)) push(host, peer.address, rumor)
       },
@@ -161,7 +161,7 @@ const faults: ReadonlyArray<{
     says: /messages of n0: expected \d+ to equal/
   },
   {
-    what: "throws and restarts its node",
+    what: "throws and restarts the protocol",
     options: {
       strategy: mail((host, to, rumor) => {
         host.push(to, rumor)

@@ -214,7 +214,7 @@ describe("a subscriber gets a gap", () => {
     assert.deepInclude(heard, { messages: 0, gaps: 1 })
   })
 
-  it("if each restart of its node fails", () => {
+  it("if each restart of the protocol fails", () => {
     let hasFailed = false
     const defects = Plant.all(
       // the second call stores the batch at n1
@@ -300,25 +300,28 @@ describe("a member that is cut off while the publisher ends", () => {
     ["restore", RumorStore],
     ["updateTopics", BroadcastMachine],
     ["resume", Receiver]
-  ])("gets the messages although n1 has a defect, and a second one in `%s` while it restarts", (method, owner) => {
-    let hasFailed = false
-    let hasFailedAgain = false
-    const defects = Plant.all(
-      // the sixth call handles the third message at n1
-      defectIn(Receiver, "onBatch", (call) => {
-        hasFailed ||= call === 6
-        return call === 6
-      }),
-      defectIn(owner, method, () => {
-        const isFailing = hasFailed && !hasFailedAgain
-        hasFailedAgain ||= isFailing
-        return isFailing
-      })
-    )
-    const { heard } = Plant.during(defects, run)
-    assert.isTrue(hasFailedAgain)
-    assert.deepInclude(heard, { messages: 3, gaps: 0 })
-  })
+  ])(
+    "gets the messages although n1 has a defect, and a second one in `%s` while the protocol restarts",
+    (method, owner) => {
+      let hasFailed = false
+      let hasFailedAgain = false
+      const defects = Plant.all(
+        // the sixth call handles the third message at n1
+        defectIn(Receiver, "onBatch", (call) => {
+          hasFailed ||= call === 6
+          return call === 6
+        }),
+        defectIn(owner, method, () => {
+          const isFailing = hasFailed && !hasFailedAgain
+          hasFailedAgain ||= isFailing
+          return isFailing
+        })
+      )
+      const { heard } = Plant.during(defects, run)
+      assert.isTrue(hasFailedAgain)
+      assert.deepInclude(heard, { messages: 3, gaps: 0 })
+    }
+  )
 })
 
 it("a node that stops passes on the messages of a killed publisher, although a defect has hidden that death", () => {

@@ -294,7 +294,7 @@ describe("a subscriber of a channel loses nothing", () => {
     }))
 
   it.simulation(
-    "if its node restarts after a defect while a message is missing",
+    "if the protocol restarts after a defect while a message is missing",
     { ...onlyRequests, allowDefects: true },
     (sim) =>
       Effect.gen(function*() {

@@ -11,7 +11,7 @@ import { addressOf, directMailWithRepair, Members, overTheWire, peer, rumor } fr
 import * as Support from "../../support/harness.ts"
 import { decodeMessage, type Message } from "../../support/wire.ts"
 
-export const session = 7
+export const processId = 7
 
 export const range = (length: number) => Array.from({ length }, (_, index) => index)
 
@@ -29,7 +29,7 @@ export const batch = (number: number, { size = 5, topic = "topic" } = {}): Wire.
     topic,
     origin: "n1",
     batch: true,
-    payload: concat(writeHeader({ session, number, sincePrevious: 0 }), frame(number % 2 ** 32, size))
+    payload: concat(writeHeader({ processId, number, sincePrevious: 0 }), frame(number % 2 ** 32, size))
   })
 
 interface Options extends Partial<Pick<typeof defaults, "maxBytes" | "maxPayloadSize" | "maxRumors">> {
@@ -51,7 +51,7 @@ export class Node extends Support.Harness {
     const subscription: Subscription = {
       isOrdered: true,
       gapTimeout: 5000,
-      since: () => 0,
+      sinceRumorTime: () => 0,
       hasBackPressure: () => this.hasBackPressure,
       onBatch: ({ payload }) => this.received.push(valuesOf(payload)),
       onGap: () => this.received.push("gap")
@@ -60,9 +60,9 @@ export class Node extends Support.Harness {
       { ...settings, selection: uniform, strategy: directMailWithRepair, onRumor: () => {} },
       {
         ...settings,
-        session,
+        processId,
         subscriptions: new Map([["topic", subscription]]),
-        now: () => this.now,
+        readRumorTime: () => this.now,
         maxDetectionTime: () => 30_000,
         nackDelay: 500,
         hasAntiEntropy: true,
@@ -76,7 +76,7 @@ export class Node extends Support.Harness {
   /** Calls `publish` with a message that contains a number. The turn of the node goes on. */
   publish(value: number, { size = 100, topic = "topic" } = {}): void {
     const submission = { topic, message: frame(value, size) }
-    this.machine.outbox.enqueue(submission)
+    this.machine.publishQueue.enqueue(submission)
     this.step(() => this.machine.publish(submission, () => this.accepted++))
   }
 
@@ -93,7 +93,7 @@ export class Node extends Support.Harness {
   }
 
   acknowledge(number: number, from = 1, topic = "topic"): void {
-    this.receive({ _tag: "BatchAck", topic, session, number }, from)
+    this.receive({ _tag: "BatchAck", topic, session: processId, number }, from)
     this.advance(0)
   }
 

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { packIds } from "../../../src/broadcast/internal/messages.ts"
 import { addressOf, rumor } from "../../broadcast/internal/harness.ts"
-import { Node, range, session } from "./harness.ts"
+import { Node, processId, range } from "./harness.ts"
 
 /** The number of batches of `Node.flood` that a publisher sends without an ack. */
 const window = 7
@@ -10,7 +10,7 @@ const window = 7
 const smallStore = { maxBytes: 5_000_000 }
 
 const nack = (...numbers: Array<number>) =>
-  ({ _tag: "BatchNack", topic: "topic", session, numbers, maxAge: 100_000 }) as const
+  ({ _tag: "BatchNack", topic: "topic", session: processId, numbers, maxAge: 100_000 }) as const
 
 /** Lets n1 acknowledge each batch at once, until the publisher waits for another reason. */
 const followWithN1 = (node: Node, topic = "topic") => {
@@ -33,7 +33,7 @@ describe("flow control", () => {
   it("an ack for a former process of the publisher acknowledges nothing", () => {
     const node = new Node()
     node.flood(100)
-    node.receive({ _tag: "BatchAck", topic: "topic", session: session + 1, number: 5 })
+    node.receive({ _tag: "BatchAck", topic: "topic", session: processId + 1, number: 5 })
     assert.strictEqual(node.accepted, window)
   })
 
@@ -144,7 +144,13 @@ describe("the latest number", () => {
     node.publish(0)
     assert.isEmpty(node.piggybacked())
     node.advance(1000)
-    assert.deepStrictEqual(node.piggybacked(), [{ _tag: "LatestBatch", topic: "topic", session, number: 1, age: 1000 }])
+    assert.deepStrictEqual(node.piggybacked(), [{
+      _tag: "LatestBatch",
+      topic: "topic",
+      session: processId,
+      number: 1,
+      age: 1000
+    }])
     node.acknowledge(1)
     node.advance(1000)
     assert.isEmpty(node.piggybacked())
@@ -194,7 +200,7 @@ describe("a nack", () => {
     node.clear()
     node.receive(nack(1))
     assert.deepStrictEqual(node.sent.map(({ message }) => message), [
-      { _tag: "BatchGap", topic: "topic", session, number: 1, age: 70_000 }
+      { _tag: "BatchGap", topic: "topic", session: processId, number: 1, age: 70_000 }
     ])
   })
 

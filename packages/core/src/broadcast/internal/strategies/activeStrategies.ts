@@ -33,13 +33,18 @@ export class ActiveStrategies {
    * Returns the strategy for a rumor from another node. Returns `undefined` if this node does not know a strategy of
    * this kind.
    */
-  ofRumor(topic: string, kind: number): ActiveStrategy | undefined {
+  find(topic: string, kind: number): Strategy | undefined {
     const { strategies, strategy, topics } = this.#environment.options
     const own = topics?.get(topic)
-    if (own?.kind === kind) return this.activate(own)
-    if (strategy.kind === kind) return this.activate(strategy)
-    const other = strategies?.find((other) => other.kind === kind)
-    return other === undefined ? undefined : this.activate(other)
+    if (own?.kind === kind) return own
+    if (strategy.kind === kind) return strategy
+    return strategies?.find((other) => other.kind === kind)
+  }
+
+  /** Like `find`, but also activates the strategy. */
+  ofRumor(topic: string, kind: number): ActiveStrategy | undefined {
+    const strategy = this.find(topic, kind)
+    return strategy === undefined ? undefined : this.activate(strategy)
   }
 
   activate(strategy: Strategy): ActiveStrategy {

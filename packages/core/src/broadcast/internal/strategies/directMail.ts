@@ -3,7 +3,7 @@
  * with at most `burst` messages in each round. Other nodes do not relay it.
  */
 import type { Peer } from "../../../node/Protocol.ts"
-import type { Host, Rumor, Strategy, StrategyInstance } from "../../Strategy.ts"
+import type { Arrival, Host, Rumor, Strategy, StrategyInstance } from "../../Strategy.ts"
 import * as kinds from "./kinds.ts"
 
 /**
@@ -47,7 +47,7 @@ class DirectMail implements StrategyInstance {
     this.#host = host
   }
 
-  onRumor(rumor: Rumor, from: unknown): void {
+  onRumor(rumor: Rumor, { from }: Arrival): void {
     if (from !== undefined) return
     this.#mailings.set(rumor.id, { rumor, peers: this.#allMembers(), next: 0 })
     if (this.#mailings.size === 1) this.onRound()

@@ -20,7 +20,7 @@
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/idMap.ts"
 import { ln } from "../../../internal/math.ts"
-import type { Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
+import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
 import { packIds, unpackIds } from "../messages.ts"
 import { lazyPushes } from "../pull/lazyPush.ts"
 import { pullQuota } from "../pull/quota.ts"
@@ -98,7 +98,7 @@ class PushThenPull implements StrategyInstance {
     if (settings.pull === "always") host.requestRounds()
   }
 
-  onRumor(rumor: Rumor, from: Address | undefined, counter: number | undefined, requested: boolean): void {
+  onRumor(rumor: Rumor, { counter, from, requested }: Arrival): void {
     const isPushed = !requested && !rumor.isLarge
     const roundsIfPushed = from === undefined ? 0 : counter ?? Infinity
     const rounds = isPushed ? roundsIfPushed : Infinity

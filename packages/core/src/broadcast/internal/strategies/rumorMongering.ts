@@ -23,7 +23,7 @@
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/idMap.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
-import type { Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
+import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
 import { packIds, unpackIds } from "../messages.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
@@ -109,7 +109,7 @@ class RumorMongering implements StrategyInstance {
   // rumors
   // ---------------------------------------------------------------------------
 
-  onRumor(rumor: Rumor, from: Address | undefined): void {
+  onRumor(rumor: Rumor, { from }: Arrival): void {
     this.#updateRound()
     this.#arrived.add(rumor.id)
     const hot = { rumor, arrivedIn: this.#round, counter: 0, isSent: false, wasNew: false, wasKnown: false }

@@ -1,3 +1,4 @@
+import type { Strategy } from "../../Strategy.ts"
 import type { Message } from "../messages.ts"
 import { sizeOf } from "../messageSizes.ts"
 import { empty, type SpreadReport } from "./spreadReport.ts"
@@ -27,6 +28,11 @@ export class SpreadCounts {
       this.#onStrategy(strategy)
     }
     return counts
+  }
+
+  /** Returns the statistics for the strategy of a rumor. All strategies that this node does not know share one name. */
+  ofStrategy(strategy: Strategy | undefined): Counts {
+    return this.of(strategy?.name ?? "unknown")
   }
 }
 

@@ -91,7 +91,7 @@ export class Outages {
     // Ignore the departure of a member that this node has never seen alive.
     if (isKnown && status !== "Alive") this.#silence.onDeparture(status)
 
-    // Each change counts, because a quick restart looks like any other update of a member.
+    // Each change counts, because a quick restart of its process looks like any other update of a member.
     if (isKnown) this.#overload.onMemberChange(now)
 
     if (isReachable || status === "Left") {

@@ -48,7 +48,7 @@ export class SilenceDetector {
   onReachable(now: number): void {
     if (this.#expectation !== "Nothing") return
     this.#expectation = "Messages"
-    this.#restart(now)
+    this.#countFrom(now)
   }
 
   onDeparture(status: "Dead" | "Left"): void {
@@ -61,14 +61,14 @@ export class SilenceDetector {
    */
   check(now: number, lastContact: number, hasMembers: boolean): Finding {
     // The time since the last check counts only if the node has expected messages in that time.
-    if (this.#expectation !== "Messages") this.#restart(now)
+    if (this.#expectation !== "Messages") this.#countFrom(now)
     const expectsMessages = hasMembers || this.#lastDeparture === "Dead"
     this.#expectation = expectsMessages ? "Messages" : "Nothing"
 
     const isTooLong = now - this.#previousContact > this.#maxOutage
     const hasNewContact = lastContact > this.#lastContact
     if (isTooLong && hasNewContact) {
-      this.#restart(now)
+      this.#countFrom(now)
       return "Ended"
     }
     if (hasNewContact) {
@@ -81,7 +81,7 @@ export class SilenceDetector {
   }
 
   /** Lets the next silence count from now. */
-  #restart(now: number): void {
+  #countFrom(now: number): void {
     this.#previousContact = now
     this.#lastContact = now
     this.#isLong = false

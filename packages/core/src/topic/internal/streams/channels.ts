@@ -14,7 +14,7 @@ import { Subscriptions } from "../../../internal/subscription.ts"
 import { unreadableData } from "../../../internal/unreadableData.ts"
 import type { LocalNode } from "../../../node/LocalNode.ts"
 import { channelKey, hasLossMarker, splitBatch } from "../batch.ts"
-import type { GapCause } from "../environment.ts"
+import { type GapCause, gapWarnings } from "../gaps.ts"
 import type * as Element from "./element.ts"
 import { countOf, type Delivery, type Event, type Gap, Inbox, type Limits, type Part } from "./inbox.ts"
 import type { Payloads } from "./payloads.ts"
@@ -29,26 +29,6 @@ export interface Options<A> extends Omit<Limits, "onDrop"> {
 
 /** Returns the elements that a stream emits in the place of a gap. */
 type OnGap<B, E, R> = (gap: Element.Gap) => Effect.Effect<ReadonlyArray<B>, E, R>
-
-/** The warning for each cause of a gap. */
-const gapWarnings: Record<GapCause, (topic: string) => string> = {
-  Missing: (topic) =>
-    `messages of topic ${topic} have not reached this node. Its streams report a gap. This is normal after an outage. ` +
-    "Otherwise check the network, or publish less. With Effect, you can also raise the option `broadcast.maxBytes` at " +
-    "all nodes, so that they keep more messages",
-  Outage: (topic) =>
-    `this node has been out of reach of other members for longer than the retention, and may have missed messages of ` +
-    `topic ${topic}. Its streams report a gap. Look for a partition of the network, or for a pause of this process`,
-  Overload: (topic) =>
-    `this node has not kept up with its traffic for as long as the retention, and may have missed messages of topic ` +
-    `${topic}. Its streams report a gap. Give this process more CPU time, or publish less`,
-  Dropped: (topic) =>
-    `this node or a publisher has dropped messages of topic ${topic} after a defect. The streams of this node report a gap. ` +
-    "Find the stack trace in the log of this node or of the publisher, and report it",
-  Defect: (topic) =>
-    `this node has had a defect, and may have lost messages of topic ${topic}. Its streams report a gap. ` +
-    "Find the stack trace in the log of this node, and report it"
-}
 
 const lateStart = (topic: string): Error =>
   new Error(

@@ -130,18 +130,18 @@ export class Inbox<A> implements Buffer<Event<A>> {
 }
 
 /**
- * If a subscriber takes no batch of messages in this many turns of the event loop, `BackPressure` concludes that it
+ * If a subscriber takes no batch of messages although `BackPressure` has yielded to it this many times, it
  * waits for I/O or a timer, and not for the CPU.
  */
-const maxIdleTurns = 1024
+const maxIdleYields = 1024
 
 /**
  * Applies back-pressure: slows the publishers of a topic down while a subscriber is behind only because it needs the
  * CPU. A node accepts a batch of messages much faster than a subscriber handles it, so a flood would otherwise fill the
  * buffer (the _inbox_) of a healthy subscriber.
  *
- * A subscriber that waits for I/O or a timer delays nobody. This class counts turns of the event loop, so it needs no
- * clock.
+ * A subscriber that waits for I/O or a timer delays nobody. This class counts how often it has yielded to other
+ * fibers, so it needs no clock.
  */
 class BackPressure {
   readonly #blockPublishers: (effect: Effect.Effect<void>) => void
@@ -162,10 +162,10 @@ class BackPressure {
     if (this.#isWatching || !inbox.isAboveHighWatermark || inbox.takes === this.#waitsAt) return
     this.#isWatching = true
     this.#blockPublishers(Effect.gen({ self: this }, function*() {
-      for (let idleTurns = 0; inbox.isAboveHighWatermark && idleTurns < maxIdleTurns;) {
+      for (let idleYields = 0; inbox.isAboveHighWatermark && idleYields < maxIdleYields;) {
         const { takes } = inbox
         yield* Effect.yieldNow
-        idleTurns = inbox.takes === takes ? idleTurns + 1 : 0
+        idleYields = inbox.takes === takes ? idleYields + 1 : 0
       }
       if (inbox.isAboveHighWatermark) this.#waitsAt = inbox.takes
       this.#isWatching = false

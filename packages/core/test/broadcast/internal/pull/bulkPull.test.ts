@@ -178,7 +178,7 @@ describe("a node that gets announcements of large rumors", () => {
     assert.strictEqual(lab.machine.pendingRequests, 0)
   })
 
-  it("gives other peers a turn before it requests more rumors from the same peer", () => {
+  it("asks other peers before it requests more rumors from the same peer", () => {
     const lab = new Lab()
     for (let index = 1; index <= 8; index++) {
       lab.receive(large(...Array.from({ length: 100 }, (_, id) => 1000 * index + id)), addressOf(index))

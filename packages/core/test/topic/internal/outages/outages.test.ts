@@ -1,8 +1,15 @@
 import { assert, describe, it } from "@effect/vitest"
+import { maxCatchUpTime } from "../../../../src/broadcast/upperLayer.ts"
 import type { MemberChange } from "../../../../src/node/Protocol.ts"
 import { Outages } from "../../../../src/topic/internal/outages/outages.ts"
 
 type Status = MemberChange["status"] | "Suspect"
+
+const defaultRetention = 60
+
+/** An outage is long after this many seconds. If it begins at 0 s, the check at `longAt` finds that. */
+const maxOutage = defaultRetention - maxCatchUpTime / 1000
+const longAt = Math.floor(maxOutage) + 1
 
 /** A node that checks for outages once per second. All times of this class are in seconds. */
 class Node {
@@ -16,7 +23,7 @@ class Node {
   readonly startedBy: Array<number> = []
 
   /** The detection of a failure takes 10 s for each node of the cluster. */
-  constructor(members: ReadonlyArray<string>, retention = 60) {
+  constructor(members: ReadonlyArray<string>, retention = defaultRetention) {
     this.#outages = new Outages({ retention: retention * 1000, maxDetectionTime: (nodes) => nodes * 10_000 })
     this.change(members, "Alive")
     this.#check()
@@ -71,7 +78,7 @@ describe("a silence", () => {
     const node = new Node(["a"])
     node.hearNothingUntil(200)
     node.hearUntil(300)
-    assert.deepStrictEqual(node.gaps, [56, 201])
+    assert.deepStrictEqual(node.gaps, [longAt, 201])
   })
 
   it("of a few seconds causes no gap, even with a short retention", () => {
@@ -85,15 +92,15 @@ describe("a silence", () => {
     const node = new Node(["a"])
     node.pauseUntil(100)
     node.hearNothingUntil(200)
-    assert.deepStrictEqual(node.gaps, [100, 156])
+    assert.deepStrictEqual(node.gaps, [100, 100 + longAt])
   })
 
   it.each(
     [
-      ["causes a gap after the last member was declared dead", [["a", "Dead"]], [56]],
+      ["causes a gap after the last member was declared dead", [["a", "Dead"]], [longAt]],
       ["causes no gap after the last member has left", [["a", "Left"]], []],
       ["causes no gap after the death of a member that was never seen alive", [["a", "Left"], ["x", "Dead"]], []],
-      ["causes a gap although the dead member was forgotten", [["a", "Dead"], ["a", "Forgotten"]], [56]]
+      ["causes a gap although the dead member was forgotten", [["a", "Dead"], ["a", "Forgotten"]], [longAt]]
     ] as const
   )("%s", (_, changes, gaps) => {
     const node = new Node(["a"])
@@ -119,12 +126,12 @@ describe("a split", () => {
   it.each(
     [
       // title, the changes of two members at 0 s, their changes at 100 s, the gaps
-      ["causes one gap when it becomes long, and one at its end", ["Suspect", "Dead"], ["Alive"], [56, 101]],
-      ["can consist of members that are only suspected", ["Suspect"], ["Alive"], [56, 101]],
-      ["ends when the node learns that its members have left", ["Dead"], ["Left"], [56, 101]],
-      ["does not end when its members are forgotten", ["Dead"], ["Forgotten"], [56]],
-      ["ends when its members return after they were forgotten", ["Dead", "Forgotten"], ["Alive"], [56, 101]],
-      ["does not begin again when its suspects are declared dead", ["Suspect"], ["Dead"], [56]],
+      ["causes one gap when it becomes long, and one at its end", ["Suspect", "Dead"], ["Alive"], [longAt, 101]],
+      ["can consist of members that are only suspected", ["Suspect"], ["Alive"], [longAt, 101]],
+      ["ends when the node learns that its members have left", ["Dead"], ["Left"], [longAt, 101]],
+      ["does not end when its members are forgotten", ["Dead"], ["Forgotten"], [longAt]],
+      ["ends when its members return after they were forgotten", ["Dead", "Forgotten"], ["Alive"], [longAt, 101]],
+      ["does not begin again when its suspects are declared dead", ["Suspect"], ["Dead"], [longAt]],
       ["does not consist of members that have left", ["Left"], ["Alive"], []],
       ["does not consist of members that have refuted their suspicions", ["Suspect", "Alive"], [], []]
     ] as const
@@ -139,9 +146,9 @@ describe("a split", () => {
 
   it.each(
     [
-      ["ends when a new member appears", "x", "Alive", [56, 101]],
-      ["does not end when a known member is updated", "c", "Alive", [56]],
-      ["does not end when the node hears of an unknown dead member", "x", "Dead", [56]]
+      ["ends when a new member appears", "x", "Alive", [longAt, 101]],
+      ["does not end when a known member is updated", "c", "Alive", [longAt]],
+      ["does not end when the node hears of an unknown dead member", "x", "Dead", [longAt]]
     ] as const
   )("%s", (_, id, status, gaps) => {
     const node = new Node(["a", "b", "c"])
@@ -155,7 +162,7 @@ describe("a split", () => {
   it.each(
     [
       ["does not consist of two crashes at different times", "Dead", []],
-      ["can consist of an old suspect and a later crash", "Suspect", [156]]
+      ["can consist of an old suspect and a later crash", "Suspect", [100 + longAt]]
     ] as const
   )("%s", (_, status, gaps) => {
     const node = new Node(["a", "b", "c"])
@@ -181,7 +188,7 @@ describe("a split", () => {
     node.change(["a", "b"], "Dead", 0)
     node.hearUntil(200)
     // With four nodes, the detection takes 40 s. So the split may have begun at 60 s.
-    assert.deepStrictEqual(node.gaps, [116])
+    assert.deepStrictEqual(node.gaps, [60 + longAt])
   })
 
   it("causes a gap if it is noticed right after the gap of another outage", () => {
@@ -196,10 +203,10 @@ describe("a split", () => {
 describe("a node that is cut off from all members gets one first gap", () => {
   it("if the silence becomes long before the node notices the split", () => {
     const node = new Node(["a", "b"])
-    node.hearNothingUntil(60)
+    node.hearNothingUntil(defaultRetention)
     node.change(["a", "b"], "Dead")
     node.hearNothingUntil(200)
-    assert.deepStrictEqual(node.gaps, [56])
+    assert.deepStrictEqual(node.gaps, [longAt])
   })
 
   it("if the split becomes long before the silence", () => {
@@ -207,7 +214,7 @@ describe("a node that is cut off from all members gets one first gap", () => {
     node.change(["a", "b"], "Dead")
     node.hearUntil(10)
     node.hearNothingUntil(200)
-    assert.deepStrictEqual(node.gaps, [56])
+    assert.deepStrictEqual(node.gaps, [longAt])
   })
 
   it("if the members of the split were last heard at different times", () => {
@@ -216,7 +223,7 @@ describe("a node that is cut off from all members gets one first gap", () => {
     node.change(["a", "b"], "Dead", 0)
     node.change(["c"], "Dead", 5)
     node.hearUntil(200)
-    assert.deepStrictEqual(node.gaps, [56])
+    assert.deepStrictEqual(node.gaps, [longAt])
   })
 })
 
@@ -224,7 +231,7 @@ describe("a gap", () => {
   it("spares a subscriber whose messages the peers still keep", () => {
     const node = new Node(["a"])
     node.pauseUntil(100)
-    assert.deepStrictEqual(node.startedBy, [45])
+    assert.deepStrictEqual(node.startedBy, [100 - maxOutage])
   })
 
   it("reaches a young subscriber that has started before the node noticed the outage", () => {

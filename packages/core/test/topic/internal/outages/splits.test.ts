@@ -1,5 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
+import { maxCatchUpTime } from "../../../../src/broadcast/upperLayer.ts"
 import { SplitDetector } from "../../../../src/topic/internal/outages/splits.ts"
+
+/** The whole seconds that a node needs to catch up after an outage. */
+const catchUp = Math.floor(maxCatchUpTime / 1000)
 
 /** An event, and the second in which it happens. A member is lost with the second of its last message. */
 type Event =
@@ -126,12 +130,12 @@ describe("the end of a split", () => {
       expected: []
     },
     "is reported once for members that return one after the other": {
-      events: [...split, [100, "returns", "a"], [105, "returns", "b"]],
+      events: [...split, [100, "returns", "a"], [100 + catchUp, "returns", "b"]],
       expected: ["long at 66", "ends at 100"]
     },
     "is reported again for a member that returns much later": {
-      events: [...split, [100, "returns", "a"], [106, "returns", "b"]],
-      expected: ["long at 66", "ends at 100", "ends at 106"]
+      events: [...split, [100, "returns", "a"], [101 + catchUp, "returns", "b"]],
+      expected: ["long at 66", "ends at 100", `ends at ${101 + catchUp}`]
     },
     "is reported if the split has become long since the last check": {
       events: [...split, [66, "returns", "a"], [66, "returns", "b"]],

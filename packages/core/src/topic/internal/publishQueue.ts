@@ -5,10 +5,10 @@
  *
  * A message first _waits_ in the queue of its topic, until a step handles it and flow control allows more messages. It
  * then enters the topic's _open batch_. The node publishes an open batch when it is full, and at the end of the current
- * turn of the event loop. So no message waits for a timer, and batches grow by themselves when the node is busy.
+ * turn of the node's loop. So no message waits for a timer, and batches grow by themselves when the node is busy.
  *
- * The outbox sends nothing and sets no timer, so `publish` can add a message to an open batch without a step of the
- * node. That makes a burst cheap. A restart after a defect keeps the outbox.
+ * This queue sends nothing and sets no timer, so `publish` can add a message to an open batch without a step of the
+ * node. That makes a burst cheap. The queue survives a restart of the protocol after a defect.
  */
 import { maxStreamedSize } from "../../broadcast/protocol.ts"
 import { lossMarker, maxHeaderSize } from "./batch.ts"
@@ -54,7 +54,7 @@ export class OpenBatch {
   }
 }
 
-export class Outbox {
+export class PublishQueue {
   /** The open batch of each topic that has got a message in this turn. */
   readonly openBatches = new Map<string, OpenBatch>()
   /** The waiting messages of each topic, in the order in which `publish` was called. No set is empty. */
