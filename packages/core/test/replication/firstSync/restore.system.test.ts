@@ -49,6 +49,23 @@ describe("three deploys after a limit was lowered", () => {
     expect(seen).toEqual({ kept: [2, 2, 2], isQuiet: true, entries: [["a", "small"]] })
   })
 
+  it("let a node learn of the delete of a large value, after the others have removed the tombstone", () => {
+    const seen = Simulation.runUnsafe(
+      { nodes: 3, layer: ({ version }) => pages({ maxValueSize: version === 1 ? 5000 : 1000 }) },
+      Effect.fnUntraced(function*(sim) {
+        yield* agreed(sim)
+        yield* sim.on("n0", Pages.use((pages) => pages.set("a", "x".repeat(3000))))
+        yield* deploy(sim, 2)
+        const [first, , last] = sim.running()
+        yield* sim.inject(Fault.partition([last!], { for: "4 minutes" }))
+        yield* sim.on(first!, Pages.use((pages) => pages.delete("a")))
+        yield* sim.advance("6 minutes")
+        return yield* sizes(sim)
+      })
+    )
+    expect(seen).toEqual([0, 0, 0])
+  })
+
   it("keep a map above `maxKeys`, which goes quiet and takes updates and deletes", () => {
     const seen = Simulation.runUnsafe(
       { nodes: 3, layer: ({ version }) => version === 1 ? Pages.layer : pages({ maxKeys: 10 }) },
