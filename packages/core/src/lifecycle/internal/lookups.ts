@@ -77,22 +77,22 @@ export const makeRepeatedLookups = Effect.fnUntraced(
     const transport = yield* Transport
     const scope = yield* Effect.scope
     const latest = new Map<Address, Lookup>()
-    /** The lookups whose result no round has used yet. */
-    const unused = new Map<Address, Fiber.Fiber<Lookup>>()
+    /** The lookups that still run, or have ended since the last round. */
+    const pending = new Map<Address, Fiber.Fiber<Lookup>>()
 
     const lookUpNames = Effect.fnUntraced(function*(names: ReadonlyArray<Address>, wait: number) {
       const hostNames = new Set(names.filter((name) => !isNumeric(name)))
-      for (const known of [latest, unused]) {
+      for (const known of [latest, pending]) {
         for (const name of known.keys()) if (!hostNames.has(name)) known.delete(name)
       }
       for (const name of hostNames) {
-        if (!unused.has(name)) unused.set(name, yield* Effect.forkIn(lookUp(transport, name, maxLookupTime), scope))
+        if (!pending.has(name)) pending.set(name, yield* Effect.forkIn(lookUp(transport, name, maxLookupTime), scope))
       }
-      if (unused.size > 0) yield* within(wait, Fiber.awaitAll([...unused.values()]))
-      for (const [name, fiber] of unused) {
+      if (pending.size > 0) yield* within(wait, Fiber.awaitAll([...pending.values()]))
+      for (const [name, fiber] of pending) {
         if (fiber.pollUnsafe() === undefined) continue
         latest.set(name, yield* Fiber.join(fiber))
-        unused.delete(name)
+        pending.delete(name)
       }
       return names.map((name) => latest.get(name) ?? beforeLookup(name))
     })

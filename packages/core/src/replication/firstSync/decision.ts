@@ -42,13 +42,16 @@ export interface Source {
 
 /** The results of the questions and exchanges so far. */
 export interface Evidence {
-  /** A member stays here until it answers something other than `Synced`, or leaves. */
+  /** The sources, by name. A member stays in this map until it answers something other than `Synced`, or leaves. */
   readonly sources: ReadonlyMap<string, Source>
   /** Whether the last round has found heirs. They may have got the data only after their answers in that round. */
   readonly hasNewHeirs: boolean
   /** The members with which an exchange has broken off. That only makes the node prefer other members. */
   readonly failed: ReadonlySet<string>
-  /** The unsynced members whose data this node has. That is true until a source hands its data to one of them. */
+  /**
+   * The unsynced members whose data this node has merged. The set is emptied when a source may have handed its data to
+   * one of them, so that the node merges their copies again.
+   */
   readonly merged: ReadonlySet<string>
   /** The member whose data this node has refused, until an exchange with that member is complete. */
   readonly refusedFrom: string | undefined
@@ -107,7 +110,7 @@ export const decide = (round: Round, evidence: Evidence, situation: Situation): 
   const isPatient = round.number < quickRounds && round.elapsed < patienceTime
   const awaited = [...sources].filter(([id, source]) => isAwaited(id, source, situation)).map(([id]) => id)
 
-  // 1. If this node has refused data of a source, no other member can stand in, because it may lack just that data.
+  // 1. If this node has refused data of a source, fetch from that source again. Another member may lack just that data.
   if (refusedFrom !== undefined && awaited.includes(refusedFrom)) {
     const peer = peers.find(({ id }) => id === refusedFrom)
     if (peer === undefined) return { _tag: "Wait", on: "Source" }
@@ -119,7 +122,7 @@ export const decide = (round: Round, evidence: Evidence, situation: Situation): 
   const chosen = synced.find(({ id }) => !failed.has(id)) ?? synced[round.number % synced.length]
   if (chosen !== undefined) return { _tag: "Fetch", steps: planFetch(chosen, situation) }
 
-  // 3. Do not rely on answers that may be older than the handoff of a source.
+  // 3. Ask the new heirs again, because a source may have handed its data to one of them after that heir has answered.
   if (evidence.hasNewHeirs) return { _tag: "Wait", on: "Heir" }
 
   // 4. Merge the copies of the members that are not synced either, because each may have entries from its own store.

@@ -103,11 +103,9 @@ type Attempt =
 const synced: Attempt = { _tag: "Synced" }
 const incomplete: Attempt = { _tag: "Incomplete" }
 
-/** Returns how an attempt ends after an exchange, or `undefined` if the exchange was complete and the attempt goes on. */
-const setbackOf = (peer: Peer, result: Result): Attempt | undefined => {
-  if (result._tag === "Complete") return undefined
-  return result._tag === "Refused" ? { _tag: "Refused", peer, data: result.data } : incomplete
-}
+/** Returns how an attempt ends after an exchange that was not complete. */
+const setbackOf = (peer: Peer, result: Exclude<Result, { readonly _tag: "Complete" }>): Attempt =>
+  result._tag === "Refused" ? { _tag: "Refused", peer, data: result.data } : incomplete
 
 /** Searches for members that have the data of a collection, and loads the data from them. */
 class Search {
@@ -164,9 +162,12 @@ class Search {
       const action = decide(round, this.#evidence, situation)
       switch (action._tag) {
         case "Fetch":
-          return (yield* this.#fetch(action.steps)) ?? synced
-        case "Merge":
-          return (yield* this.#merge(action.reports)) ?? (yield* this.#act(round, yield* this.#situation()))
+          return yield* this.#fetch(action.steps)
+        case "Merge": {
+          const setback = yield* this.#merge(action.reports)
+          if (setback !== undefined) return setback
+          return yield* this.#act(round, yield* this.#situation())
+        }
         case "Wait":
           return incomplete
         case "Done":
@@ -234,8 +235,8 @@ class Search {
   // exchanges
   // ---------------------------------------------------------------------------
 
-  /** Carries out the steps of a fetch. Returns `undefined` if all of them have succeeded. */
-  #fetch(steps: ReadonlyArray<FetchStep>): Effect.Effect<Attempt | undefined> {
+  /** Carries out the steps of a fetch. The collection is synced if all of them succeed. */
+  #fetch(steps: ReadonlyArray<FetchStep>): Effect.Effect<Attempt> {
     return Effect.gen({ self: this }, function*() {
       for (const step of steps) {
         const peer = step._tag === "From" ? step.peer : yield* this.#findSynced(step.candidates)
@@ -244,7 +245,7 @@ class Search {
         this.#evidence = afterFetch(this.#evidence, peer, result, this.#now())
         if (result._tag !== "Complete") return setbackOf(peer, result)
       }
-      return undefined
+      return synced
     })
   }
 
