@@ -1,19 +1,65 @@
-import type * as Fault from "@effect-gossip/testkit/Fault"
+import { TransportError, UnknownHost } from "@effect-gossip/core/transport/Transport"
+import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import { NameService } from "../../../testkit/src/internal/network/nameService.ts"
 import { ReadyNodes } from "../../src/lifecycle/internal/readyNodes.ts"
+import { CollectionState } from "../../src/replication/internal/collection/collectionState.ts"
 import type { StoredEntry } from "../../src/replication/internal/collection/entries.ts"
 import { RememberedDeletes } from "../../src/replication/internal/deletes/rememberedDeletes.ts"
 import { TombstoneCollector } from "../../src/replication/internal/deletes/tombstoneCollector.ts"
 import * as Plant from "../planted/plant.ts"
 import { scaled } from "../support/scale.ts"
-import { deploySearch, keepsData, keepsDeletes } from "./deploySearch.ts"
+import { deploySearch, firewallSearch, keepsData, keepsDeletes, lookupSearch, storeSearch } from "./deploySearch.ts"
 
-const seeds = scaled(6, 1000)
+const searches = {
+  independent: { ...deploySearch, seeds: scaled(3, 1000) },
+  store: { ...storeSearch, seeds: scaled(1, 300) },
+  lookups: { ...lookupSearch, seeds: scaled(2, 300) },
+  firewalls: { ...firewallSearch, seeds: scaled(4, 300) }
+}
 
-it(`no deploy loses a key or a delete, in ${seeds} runs`, { timeout: 3_600_000 }, () => {
-  const found = Simulation.explore({ ...deploySearch, seeds })
-  assert(found._tag === "Held", Simulation.format(found))
+describe("no deploy loses a key or a delete", { timeout: 3_600_000 }, () => {
+  it.each([
+    ["with a store, and independent faults", searches.independent],
+    ["with a store, and a fault that begins with the deploy", searches.store],
+    ["with a DNS name, and lookups that fail during the deploy", searches.lookups],
+    ["with a DNS name, and a firewall that begins around a join", searches.firewalls]
+  ])("%s", (_, search) => {
+    const found = Simulation.explore(search)
+    assert(found._tag === "Held", Simulation.format(found))
+  })
+})
+
+describe("the search for deploys finds a broken principle at its ordinary size", () => {
+  /** The tests above show that the same runs succeed without the bug. */
+  const finds = (search: typeof searches.lookups, plant: Plant.Plant, cause: string) => {
+    const found = Plant.during(plant, () => Simulation.explore({ ...search, maxShrinks: 0 }))
+    assert(found._tag === "Broken")
+    assert.include(found.problem, keepsData.name)
+    assert.include(Fault.describe(found.faults), cause)
+  }
+
+  it("only an answer is evidence: a failed lookup counts as a name that does not exist", () => {
+    const plant = Plant.method(NameService.prototype, "resolve", (resolve) =>
+      function(this: NameService, ...args) {
+        return Effect.mapError(
+          resolve.apply(this, args),
+          ({ reason }) => new TransportError({ reason: new UnknownHost({ host: reason.host }) })
+        )
+      })
+    finds(searches.lookups, plant, "% fail")
+  })
+
+  it("a first sync is a restore: a new node silently leaves out the entries above its limits", () => {
+    const plant = Plant.method(CollectionState.prototype, "receiveEntry", (receiveEntry) =>
+      function(this: CollectionState, bytes, from) {
+        const received = receiveEntry.call(this, bytes, from, false)
+        return received === "Refused" ? "Known" : received
+      })
+    finds(searches.firewalls, plant, "to version 2")
+  })
 })
 
 describe("the search for deploys finds a former bug", () => {
