@@ -78,7 +78,12 @@ const outage = (kinds: Kinds) =>
 
 /** A firewall begins before the first new node has joined, or while that node fetches the data. */
 const firewallDuringJoin = (kinds: Kinds, longest: number) =>
-  Schema.Struct({ ...anyDeploy, fault: Schema.Literals(kinds), delay: between(0, 50), duration: between(6000, longest) })
+  Schema.Struct({
+    ...anyDeploy,
+    fault: Schema.Literals(kinds),
+    delay: between(0, 50),
+    duration: between(6000, longest)
+  })
 
 /** A firewall begins after the first new node has joined, and before that node opens its map. */
 const firewallAfterJoin = (kinds: Kinds, longest: number) =>

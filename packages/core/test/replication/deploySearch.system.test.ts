@@ -34,7 +34,7 @@ describe("no deploy loses a key or a delete", { timeout: 3_600_000 }, () => {
 
 describe("the search for deploys finds a broken principle at its ordinary size", () => {
   /** The tests above show that the same runs succeed without the bug. */
-  const finds = (search: typeof searches.lookups, plant: Plant.Plant, cause: string) => {
+  const finds = (search: typeof searches.lookups | typeof searches.firewalls, plant: Plant.Plant, cause: string) => {
     const found = Plant.during(plant, () => Simulation.explore({ ...search, maxShrinks: 0 }))
     assert(found._tag === "Broken")
     assert.include(found.problem, keepsData.name)
@@ -53,11 +53,15 @@ describe("the search for deploys finds a broken principle at its ordinary size",
   })
 
   it("a first sync is a restore: a new node silently leaves out the entries above its limits", () => {
-    const plant = Plant.method(CollectionState.prototype, "receiveEntry", (receiveEntry) =>
-      function(this: CollectionState, bytes, from) {
-        const received = receiveEntry.call(this, bytes, from, false)
-        return received === "Refused" ? "Known" : received
-      })
+    const plant = Plant.method(
+      CollectionState.prototype,
+      "receiveEntry",
+      (receiveEntry) =>
+        function(this: CollectionState, bytes, from) {
+          const received = receiveEntry.call(this, bytes, from, false)
+          return received === "Refused" ? "Known" : received
+        }
+    )
     finds(searches.firewalls, plant, "to version 2")
   })
 })
