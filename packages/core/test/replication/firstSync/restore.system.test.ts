@@ -268,6 +268,28 @@ it("a write replaces an entry from the future, also when the time of that entry 
   expect(values).toEqual([Option.some("new"), Option.some("new"), Option.some("new")])
 })
 
+it("a new node becomes ready, although a full map has restored a tombstone from the future", () => {
+  const ready = Simulation.runUnsafe(
+    { nodes: 2, layer: pages({ maxKeys: 2 }) },
+    Effect.fnUntraced(function*(sim) {
+      yield* agreed(sim)
+      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => pages.set("a", "x", { timeToLive: "1 minute" })))
+      yield* sim.on("n0", Pages.use((pages) => pages.set("b", "x")))
+      yield* deploy(sim, 2)
+      yield* sim.advance("3 minutes")
+      // this write looks for a tombstone to remove
+      yield* sim.on(sim.running()[0]!, Effect.ignore(Pages.use((pages) => pages.set("c", "x"))))
+      yield* sim.advance("10 seconds")
+      yield* sim.join("late")
+      yield* sim.advance("30 seconds")
+      return yield* isReady(sim, "late")
+    })
+  )
+  expect(ready).toBe(true)
+})
+
 it("a node downloads an entry that it refuses only a few times in a session", () => {
   const bytes = Simulation.runUnsafe(
     {
