@@ -49,6 +49,23 @@ describe("three deploys after a limit was lowered", () => {
     expect(seen).toEqual({ kept: [2, 2, 2], isQuiet: true, entries: [["a", "small"]] })
   })
 
+  it("let a node learn of the delete of a large value, after the others have removed the tombstone", () => {
+    const seen = Simulation.runUnsafe(
+      { nodes: 3, layer: ({ version }) => pages({ maxValueSize: version === 1 ? 5000 : 1000 }) },
+      Effect.fnUntraced(function*(sim) {
+        yield* agreed(sim)
+        yield* sim.on("n0", Pages.use((pages) => pages.set("a", "x".repeat(3000))))
+        yield* deploy(sim, 2)
+        const [first, , last] = sim.running()
+        yield* sim.inject(Fault.partition([last!], { for: "4 minutes" }))
+        yield* sim.on(first!, Pages.use((pages) => pages.delete("a")))
+        yield* sim.advance("6 minutes")
+        return yield* sizes(sim)
+      })
+    )
+    expect(seen).toEqual([0, 0, 0])
+  })
+
   it("keep a map above `maxKeys`, which goes quiet and takes updates and deletes", () => {
     const seen = Simulation.runUnsafe(
       { nodes: 3, layer: ({ version }) => version === 1 ? Pages.layer : pages({ maxKeys: 10 }) },
@@ -249,6 +266,28 @@ it("a write replaces an entry from the future, also when the time of that entry 
     })
   )
   expect(values).toEqual([Option.some("new"), Option.some("new"), Option.some("new")])
+})
+
+it("a new node becomes ready, although a full map has restored a tombstone from the future", () => {
+  const ready = Simulation.runUnsafe(
+    { nodes: 2, layer: pages({ maxKeys: 2 }) },
+    Effect.fnUntraced(function*(sim) {
+      yield* agreed(sim)
+      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => pages.set("a", "x", { timeToLive: "1 minute" })))
+      yield* sim.on("n0", Pages.use((pages) => pages.set("b", "x")))
+      yield* deploy(sim, 2)
+      yield* sim.advance("3 minutes")
+      // this write looks for a tombstone to remove
+      yield* sim.on(sim.running()[0]!, Effect.ignore(Pages.use((pages) => pages.set("c", "x"))))
+      yield* sim.advance("10 seconds")
+      yield* sim.join("late")
+      yield* sim.advance("30 seconds")
+      return yield* isReady(sim, "late")
+    })
+  )
+  expect(ready).toBe(true)
 })
 
 it("a node downloads an entry that it refuses only a few times in a session", () => {
