@@ -24,7 +24,7 @@
  * | `Remembered` | the node has remembered 65,536 further deletes of this map            | `Unknown`              |
  *
  * (1) The settled tombstone of an expired value leaves no record, unless that value has replaced a delete or a value
- * without a time to live (`remains.ts`).
+ * without a time to live (`remains.ts`). A tombstone whose time is over `maxClockSkew` in the future is not removed.
  *
  * **When does a node forget a delete?** It forgets the _key_ in the last row. It still recognizes a deleted _write_ after
  * that, if its version vector covers the write, and the write is not later than its _watermark_, which is the time of
