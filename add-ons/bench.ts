@@ -152,7 +152,7 @@ const soaking = Command.make(
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what the add-ons cost on this machine"),
   Command.withSubcommands([
-    costsCommand(idle, "about 5 minutes"),
+    costsCommand(idle, "about 4 minutes"),
     calling,
     deploying,
     persisting,

@@ -18,10 +18,7 @@ const publicModule = /^(?!internal\/)([a-z]+\/)?[A-Z]\w*\.ts$/
 /** These modules also keep their paths: the command of `cli`, and the module that the page of `dashboard` replaces. */
 const otherEntries = ["internal/main.ts", "internal/page.ts"]
 
-/**
- * Returns the targets of `exports` in a package's manifest, such as `./src/index.ts`. The manifest decides, because the
- * benchmarks also bundle older commits, in which these files have other names.
- */
+/** Returns the targets of `exports` in a package's manifest, such as `./src/index.ts`. */
 const exportedFiles = (folder: string): ReadonlyArray<unknown> =>
   Object.values(JSON.parse(Fs.readFileSync(Path.join(folder, "package.json"), "utf8")).exports ?? {})
 

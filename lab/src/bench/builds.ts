@@ -2,7 +2,7 @@
  * Runs a program of a benchmark on the built packages, of the working tree or of a commit.
  *
  * ```ts
- * const build = yield* Builds.ofCommit(Builds.before) // or `Builds.ofWorkingTree`
+ * const build = yield* Builds.ofCommit("main") // or `Builds.ofWorkingTree`
  * const ask = yield* startWorker(yield* build.program(Path.join(import.meta.dirname, "process.ts")), env)
  * ```
  *
@@ -17,8 +17,8 @@ import { bundlePackage, ownBundler } from "../../../scripts/release/bundle.ts"
 import { findInPackages, packageFolders } from "../../../tests/support/layout.ts"
 import { root, run } from "../../../tests/support/processes.ts"
 
-/** The commit that benchmarks call "before". Its topics have no order, and wait for a timer. */
-export const before = "fb4717dd"
+/** With `--against`, a figure of the working tree may be worse than that of the commit by this share. */
+export const tolerance = 0.1
 
 /** Contains one folder for each build. You can delete it at any time. */
 const cache = Path.join(root, "build/bench")
@@ -27,18 +27,9 @@ export type Build = Effect.Success<ReturnType<typeof install>>
 
 const bundler = ["scripts/release/bundle.ts", "scripts/release/pureDeclarations.ts"]
 
-/** The names of the packages of a build. A benchmark of a package with its own bundler adds that package itself. */
+/** The folders of the packages of a build. A benchmark of a package with its own bundler adds that package itself. */
 const packages = packageFolders
   .filter((folder) => !Fs.existsSync(Path.join(root, folder, ownBundler)))
-  .map((folder) => Path.basename(folder))
-
-/** Writes one file for each module, as the commits without the bundler have published them. */
-const transpile = (folder: string, to: string) =>
-  run(Path.join(root, "node_modules/.bin/tsc"), [
-    ..."--ignoreConfig --noCheck --noResolve --target es2022 --module nodenext --verbatimModuleSyntax".split(" "),
-    ...["--rewriteRelativeImportExtensions", "--rootDir", Path.join(folder, "src"), "--outDir", to],
-    ...Fs.globSync("src/**/*.ts", { cwd: folder }).map((file) => Path.join(folder, file))
-  ])
 
 /** Writes the published `package.json` of the package in the folder `source` into the folder `to`. */
 export const writeManifest = (source: string, to: string): void => {
@@ -48,17 +39,11 @@ export const writeManifest = (source: string, to: string): void => {
 
 /** Writes the published JavaScript and the `package.json` of each package in the repository `from`. */
 const compile = Effect.fnUntraced(function*(from: string, to: string) {
-  const fs = yield* FileSystem.FileSystem
-  const isBundled = yield* fs.exists(Path.join(from, bundler[0]!))
-  for (const name of packages) {
-    // older commits have the add-ons in `packages`, or lack a package
-    const [source] = Fs.globSync(`{packages,add-ons}/${name}/src`, { cwd: from }).map((src) =>
-      Path.join(from, src, "..")
-    )
-    if (source === undefined) continue
-    const dist = Path.join(to, name, "dist")
-    yield* isBundled ? Effect.promise(() => bundlePackage(source, dist)) : transpile(source, dist)
-    writeManifest(source, Path.join(to, name))
+  for (const folder of packages) {
+    const source = Path.join(from, folder)
+    const target = Path.join(to, Path.basename(folder))
+    yield* Effect.promise(() => bundlePackage(source, Path.join(target, "dist")))
+    writeManifest(source, target)
   }
 })
 
@@ -120,7 +105,7 @@ export const ofWorkingTree = Effect.gen(function*() {
   return yield* install(yield* cached(key, Effect.succeed(root)))
 })
 
-/** Builds and installs the packages of a commit. */
+/** Builds and installs the packages of a commit, which must have the same package folders as the working tree. */
 export const ofCommit = Effect.fnUntraced(function*(revision: string) {
   const fs = yield* FileSystem.FileSystem
   const commit = (yield* run("git", ["rev-parse", "--verify", `${revision}^{commit}`])).trim()

@@ -8,7 +8,7 @@ import { int, json, oneOrAll, plot, write } from "../flags/commonFlags.ts"
 import * as broadcast from "./broadcast.ts"
 import { costsCommand } from "./costs/command.ts"
 import { experiments } from "./costs/experiments.ts"
-import * as crash from "./crash/measure.ts"
+import * as memberlist from "./memberlist/measure.ts"
 import * as overload from "./overload/measure.ts"
 import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
@@ -183,16 +183,28 @@ const zoning = Command.make(
   })
 ).pipe(Command.withDescription("The bytes between simulated zones, with and without the option `zone`: about a minute"))
 
-const crashing = Command.make(
-  "crash",
-  { rounds: int("rounds", "Kills in each of the two builds", 1, 100, 3), json },
-  Effect.fn(function*({ json, rounds }) {
-    const figures = yield* crash.measure(rounds)
-    const { beforeMs, holds, nowMs, ratio, target } = figures
-    const line = `${holds ? "✓" : "✗"} median ${beforeMs} → ${nowMs} ms, × ${ratio} (at most ${target})`
-    yield* Console.log(json ? JSON.stringify(figures) : line)
+const comparing = Command.make(
+  "memberlist",
+  {
+    processes: int("processes", "Processes of each cluster", 3, 100, 12),
+    trials: int("trials", "Trials with a message, with a killed process and with a frozen one", 1, 100, 5),
+    settle: int("settle", "Seconds between the start of a cluster and its idle window", 0, 3600, 50),
+    idle: int("idle", "Seconds of the idle window", 1, 3600, 60),
+    json
+  },
+  Effect.fn(function*({ json, ...options }) {
+    const figures = yield* memberlist.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
   })
-).pipe(Command.withDescription("How soon five processes know of a `kill -9`, against an older commit: about 2 minutes"))
+).pipe(
+  Command.withDescription(`Compares real processes of effect-gossip and of hashicorp/memberlist. It needs Go.
+
+  Both libraries have their defaults and a key. One cluster runs after the other, with the
+  same scenarios: idling, messages, joins, and killed and frozen processes. The rows have
+  no targets. "holds" says that no running process was declared dead, which would distort
+  the figures.`),
+  Command.withShortDescription("Messages, failures and idle costs, against memberlist: about 7 minutes, with Go")
+)
 
 const overloading = Command.make(
   "overload",
@@ -224,7 +236,7 @@ const overloading = Command.make(
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what effect-gossip costs on this machine"),
   Command.withSubcommands([
-    costsCommand(experiments, "about 15 minutes"),
+    costsCommand(experiments, "about 8 minutes"),
     sizes,
     sealed,
     simulation,
@@ -233,7 +245,7 @@ const bench = Command.make("bench").pipe(
     publishing,
     zoning,
     replicating,
-    crashing,
+    comparing,
     overloading
   ])
 )

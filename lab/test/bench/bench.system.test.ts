@@ -2,8 +2,12 @@ import { assert, describe, it } from "@effect/vitest"
 import * as path from "node:path"
 import { isInstalled, runSync } from "../../../tests/support/processes.ts"
 
-const bench = (...args: ReadonlyArray<string>) =>
-  runSync(process.execPath, [path.join(import.meta.dirname, "../../src/bench/main.ts"), ...args])
+const main = path.join(import.meta.dirname, "../../src/bench/main.ts")
+
+const bench = (...args: ReadonlyArray<string>) => runSync(process.execPath, [main, ...args])
+
+/** A command with this `PATH` finds neither Git nor Go. */
+const withoutPrograms = { env: { PATH: import.meta.dirname } }
 
 const isClone = isInstalled("git") && runSync("git", ["rev-parse", "HEAD"]).status === 0
 
@@ -38,9 +42,24 @@ describe("pnpm bench", () => {
     const { status, stderr, stdout } = bench("costs", ...args)
     assert.strictEqual(status, 0, stdout + stderr)
     const { cpuPerJoiningNode: row, ...rest } = JSON.parse(stdout.trim().split("\n").at(-1)!)
-    assert.deepStrictEqual(rest, { holds: row.now <= row.reference })
+    assert.deepStrictEqual(rest, { holds: row.ratio <= 1.1 })
     assert.deepStrictEqual([row.against, row.ratios.length], ["HEAD", 2])
     assert.isAbove(Math.min(row.reference, row.now), 0)
+  })
+
+  it("costs needs no commit without --against, and prints the row's own figure", () => {
+    const args = [main, "costs", "--only", "cpuPerJoiningNode", "--rounds", "1", "--json"]
+    const { output, status, stdout } = runSync(process.execPath, args, withoutPrograms)
+    assert.strictEqual(status, 0, output)
+    const { cpuPerJoiningNode: row, holds } = JSON.parse(stdout.trim().split("\n").at(-1)!)
+    assert.deepStrictEqual([Object.keys(row), holds], [["now", "holds"], true])
+    assert.isAbove(row.now, 0)
+  })
+
+  it("memberlist says what to install if Go is missing", () => {
+    const { output, status } = runSync(process.execPath, [main, "memberlist"], withoutPrograms)
+    assert.strictEqual(status, 1)
+    assert.match(output, /Install Go \d+\.\d+ or later/)
   })
 
   it("explains what is wrong with invalid arguments", () => {

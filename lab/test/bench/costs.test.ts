@@ -1,23 +1,22 @@
 import { assert, describe, it } from "vitest"
-import { compare } from "../../src/bench/costs/measure.ts"
+import { boundsAgainstCommit, compare } from "../../src/bench/costs/measure.ts"
 
 const rounds = (...figures: ReadonlyArray<number>) => figures.map((now) => ({ reference: 100, now }))
-const against100 = (...times: ReadonlyArray<number>) => compare(rounds(...times), { atMost: 1 })
+const against100 = (...times: ReadonlyArray<number>) => compare(rounds(...times), boundsAgainstCommit({}))
 
 describe("a row of pnpm bench costs", () => {
-  it("holds if the working tree is faster", () => {
-    assert.include(against100(90, 99), { holds: true, roundsAgree: true })
+  it("holds against a commit if the working tree is at most 10% slower", () => {
+    assert.include(against100(90, 109), { holds: true, roundsAgree: true })
+    assert.include(against100(111, 111), { holds: false, roundsAgree: true })
   })
 
-  it("does not hold if the working tree is 1 % slower", () => {
-    assert.include(against100(101, 101), { holds: false, roundsAgree: true })
+  it("holds against a commit if a rate is at most 10% lower", () => {
+    const bounds = boundsAgainstCommit({ isHigherBetter: true })
+    assert.include(compare(rounds(91, 150), bounds), { holds: true, roundsAgree: true })
+    assert.include(compare(rounds(89, 89), bounds), { holds: false, roundsAgree: true })
   })
 
-  it("does not hold if a rate is below its lower bound", () => {
-    assert.include(compare(rounds(140, 149), { atLeast: 1.5 }), { holds: false, roundsAgree: true })
-  })
-
-  it("reports noise, and makes no allowance for it", () => {
-    assert.include(against100(90, 120), { holds: false, roundsAgree: false })
+  it("reports noise, and drops no round", () => {
+    assert.include(against100(100, 130), { holds: false, roundsAgree: false })
   })
 })

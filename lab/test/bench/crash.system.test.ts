@@ -1,10 +1,18 @@
+import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { fileURLToPath } from "node:url"
-import { killOne } from "../../src/bench/crash/measure.ts"
+import * as Cluster from "../../src/bench/memberlist/cluster.ts"
 
-const program = fileURLToPath(new URL("../../src/bench/crash/process.ts", import.meta.url))
+const program = fileURLToPath(new URL("../../src/bench/memberlist/process.ts", import.meta.url))
 
-// The benchmark holds the target. This test only needs a time that no suspicion timeout allows.
+// The benchmark measures the time. This test only needs a time that no suspicion timeout allows.
 it.live("after kill -9, two other processes declare the member dead without a suspicion timeout", () =>
-  Effect.map(killOne(program, 3), (millis) => assert.isBelow(millis, 4500)))
+  Effect.gen(function*() {
+    const cluster = yield* Cluster.start([process.execPath, program], 3)
+    yield* cluster.awaitMembers
+    // let the start end
+    yield* Effect.sleep("3 seconds")
+    assert.isBelow(yield* cluster.stop("SIGKILL"), 4500)
+    assert.strictEqual(yield* cluster.falseDeaths, 0)
+  }).pipe(Effect.provide(NodeServices.layer)))

@@ -6,7 +6,6 @@ const program = Path.join(import.meta.dirname, "process.ts")
 const cluster = { name: "cluster", title: "GossipCluster", program }
 
 export const idle = [
-  idleExperiment(cluster, { atMost: 1 }),
-  // the older commit has no durable entities
-  idleExperiment({ name: "durable", title: "durable entity", program }, { against: cluster })
+  idleExperiment(cluster),
+  idleExperiment({ name: "durable", title: "durable entity", program }, cluster)
 ]

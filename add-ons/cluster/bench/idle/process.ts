@@ -1,23 +1,17 @@
 /** A process with one idle node that hosts entities. */
 import * as Cluster from "@effect-gossip/cluster"
-import { NodeGossip } from "@effect-gossip/node"
+import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Array, Effect, Layer, References, Schema } from "effect"
 import * as Entity from "effect/cluster/Entity"
 import * as Rpc from "effect/rpc/Rpc"
 import { idleAfter } from "../../../../lab/src/bench/costs/idleAfter.ts"
 
-// Entities need a lease store. This program also runs against older commits, in which `NodeGossip` has brought it.
-const withLeases = await import("@effect-gossip/lease/LeaseNode").catch(() => undefined)
-const Node = withLeases?.layer({ cluster: "idle" }) ?? NodeGossip.layer({ cluster: "idle" })
-
 /** Hosts an entity, and calls it on each runner. */
 const runEntities = Effect.gen(function*() {
   const Echo = Entity.make("Echo", [Rpc.make("Ping")])
   const handlers = { Ping: () => Effect.void }
-  // This program also runs against older commits, in which the storage `leases` has the name `none`.
-  const storage = (/["'`]leases["'`]/.test(String(Cluster.GossipCluster.layer)) ? "leases" : "none") as "leases"
-  const runner = yield* Layer.build(Cluster.GossipCluster.layer({ storage }))
+  const runner = yield* Layer.build(Cluster.GossipCluster.layer({ storage: "leases" }))
   if (process.env["SETUP"] === "durable") {
     const Durable = Cluster.DurableEntity.make(Echo, { state: Schema.Int, initial: 0 })
     yield* Effect.provideContext(Layer.build(Durable.toLayer(() => Durable.of(handlers))), runner)
@@ -29,7 +23,7 @@ const runEntities = Effect.gen(function*() {
 })
 
 idleAfter(runEntities).pipe(
-  Effect.provide(Node),
+  Effect.provide(LeaseNode.layer({ cluster: "idle" })),
   Effect.provideService(References.MinimumLogLevel, "Error"),
   NodeRuntime.runMain
 )

@@ -10,7 +10,7 @@ export const costsCommand = (experiments: ReadonlyArray<Experiment>, duration: s
     "costs",
     {
       against: Flag.String("against").pipe(
-        Flag.withDescription("The commit to compare with. Each row has its own default"),
+        Flag.withDescription("Compare each row with this commit. A row holds if it is at most 10% worse"),
         Flag.optional
       ),
       only: oneOrAll(
@@ -34,13 +34,16 @@ export const costsCommand = (experiments: ReadonlyArray<Experiment>, duration: s
       if (json) yield* Console.log(JSON.stringify(figures))
     })
   ).pipe(
-    Command.withDescription(`Compares the costs of the built packages with a reference, usually another commit.
+    Command.withDescription(`Measures the costs of the built packages.
 
-  Each round measures the reference and the working tree once, in new processes. A row
-  holds if the geometric mean of the ratios is within its bound. No round is dropped, and
-  there is no allowance for noise: with a bound of 1, equal code holds in half of the runs.
+  Without --against, a row prints its own figure. Some rows also have a bound against a
+  peer, such as the start of a program that only imports Effect. With --against, each row
+  is compared with that commit instead, and holds if it is at most 10% worse.
+
+  Each round measures both sides once, in new processes. A row holds if the geometric mean
+  of the ratios is within its bound. No round is dropped.
 
   If only some rounds are within the bound, the row says "within noise" and "roundsAgree"
   is false. Repeat such a row with more rounds.`),
-    Command.withShortDescription(`CPU time and memory, compared with another commit: ${duration}`)
+    Command.withShortDescription(`CPU time and memory: ${duration}, and longer with --against`)
   )

@@ -6,38 +6,39 @@ import type { Build } from "../builds.ts"
 
 export type Measurement<A> = Effect.Effect<A, Error, NodeServices.NodeServices | Scope.Scope>
 
-/** A figure of the working tree, and the figure that it is compared with. */
+/** A figure, and the figure that it is compared with, if there is one. */
 export interface Pair<A = number> {
-  readonly reference: A
   readonly now: A
+  readonly reference?: A | undefined
+}
+
+/** Bounds for `now / reference`. A row without bounds always holds. */
+export interface Bounds {
+  readonly atMost?: number
+  readonly atLeast?: number
 }
 
 export interface Row {
   readonly title: string
   readonly unit: string
-  /** Names the reference, if it is not the same figure of the older commit. */
-  readonly reference?: string
-  /** Bounds for `now / reference`. A row without bounds always holds. */
-  readonly atMost?: number
-  readonly atLeast?: number
+  /** Without this field, a lower figure is better. */
+  readonly isHigherBetter?: boolean
+  /** Names the reference that the experiment measures itself. With `--against`, the commit takes its place. */
+  readonly peer?: Bounds & { readonly title: string }
 }
 
 export interface Round {
-  /** The build of the working tree. */
-  readonly now: Build
+  /** The build to measure: that of the working tree, or that of the commit in `--against`. */
+  readonly build: Build
   /** The value of `--keys`: the size of a map. */
   readonly keys: number
-  /** Runs two measurements after each other. Their order alternates, so a machine that slows down favours neither. */
-  readonly inTurn: <A>(pair: Pair<Measurement<A>>) => Measurement<Pair<A>>
-  /** Runs a measurement with the older commit, which is the reference, and with the working tree. */
-  readonly inBoth: <A>(measure: (build: Build) => Measurement<A>) => Measurement<Pair<A>>
+  /** Runs a measurement and that of its peer, one after the other. With `--against`, it leaves out the peer. */
+  readonly withPeer: <A>(own: Measurement<A>, peer: Measurement<A> | undefined) => Measurement<Pair<A>>
 }
 
 /** One round of an experiment measures all of its rows. */
 export interface Experiment<Name extends string = string> {
   readonly rows: Record<Name, Row>
-  /** The default of `--against`. Without this field, it is `Builds.before`. */
-  readonly against?: string
   /** The default of `--rounds`. Without this field, it is 4. */
   readonly rounds?: number
   readonly measure: (round: Round) => Measurement<Record<Name, Pair>>

@@ -55,24 +55,22 @@ const measure = Effect.fnUntraced(function*(build: Build, setup: Setup) {
   }
 })
 
-/** Compares a set-up with the set-up `against`, or otherwise with itself in another commit. `atMost` bounds the CPU time. */
-export const idleExperiment = (setup: Setup, { against, ...bound }: { against?: Setup; atMost?: number } = {}) => {
+/** Measures a set-up, and compares it with the set-up `peer` if there is one. */
+export const idleExperiment = (setup: Setup, peer?: Setup) => {
   const name = `idle${setup.name[0]!.toUpperCase()}${setup.name.slice(1)}`
   const { title } = setup
-  const reference = against && { reference: against.title }
+  const reference = peer && { peer: { title: peer.title } }
   return Experiment.make({
     rows: {
-      [`${name}Cpu`]: { title: `idle process, ${title}, CPU`, unit: "ms/s", ...reference, ...bound },
+      [`${name}Cpu`]: { title: `idle process, ${title}, CPU`, unit: "ms/s", ...reference },
       [`${name}Memory`]: { title: `idle process, ${title}, memory`, unit: "MB", ...reference }
     },
     rounds: 1,
-    measure: Effect.fnUntraced(function*({ inBoth, inTurn, now: build }) {
-      const { now, reference } = yield* against !== undefined
-        ? inTurn({ reference: measure(build, against), now: measure(build, setup) })
-        : inBoth((build) => measure(build, setup))
+    measure: Effect.fnUntraced(function*({ build, withPeer }) {
+      const { now, reference } = yield* withPeer(measure(build, setup), peer && measure(build, peer))
       return {
-        [`${name}Cpu`]: { reference: reference.cpu, now: now.cpu },
-        [`${name}Memory`]: { reference: reference.memory, now: now.memory }
+        [`${name}Cpu`]: { reference: reference?.cpu, now: now.cpu },
+        [`${name}Memory`]: { reference: reference?.memory, now: now.memory }
       }
     })
   })

@@ -61,26 +61,25 @@ const join = Effect.fnUntraced(function*(build: Build, keys: number) {
 
 export const maps = [
   Experiment.make({
-    rows: { mapWrites: { title: "map writes, 64 writers, 3 processes", unit: "/s", atLeast: 1.5 } },
-    measure: ({ inBoth, keys }) =>
-      Effect.map(inBoth((build) => writesPerSecond(build, keys, "write")), (mapWrites) => ({ mapWrites }))
+    rows: { mapWrites: { title: "map writes, 64 writers, 3 processes", unit: "/s", isHigherBetter: true } },
+    measure: ({ build, keys }) => Effect.map(writesPerSecond(build, keys, "write"), (now) => ({ mapWrites: { now } }))
   }),
   Experiment.make({
-    rows: { singleWriter: { title: "map writes, 1 writer, 3 processes", unit: "/s" } },
+    rows: { singleWriter: { title: "map writes, 1 writer, 3 processes", unit: "/s", isHigherBetter: true } },
     rounds: 2,
-    measure: ({ inBoth, keys }) =>
-      Effect.map(inBoth((build) => writesPerSecond(build, keys, "writeAlone")), (singleWriter) => ({ singleWriter }))
+    measure: ({ build, keys }) =>
+      Effect.map(writesPerSecond(build, keys, "writeAlone"), (now) => ({ singleWriter: { now } }))
   }),
   Experiment.make({
     rows: {
-      joinerHeap: { title: "heap of a joiner, for each key", unit: "B", reference: "the writer", atMost: 1.1 },
-      firstSync: { title: "first sync of a joiner", unit: "s", atMost: 0.7 }
+      joinerHeap: { title: "heap of a joiner, for each key", unit: "B", peer: { title: "the writer", atMost: 1.1 } },
+      firstSync: { title: "first sync of a joiner", unit: "s" }
     },
     rounds: 2,
-    measure: ({ inBoth, keys }) =>
-      Effect.map(inBoth((build) => join(build, keys)), ({ now, reference }) => ({
-        joinerHeap: { reference: now.writerHeap, now: now.joinerHeap },
-        firstSync: { reference: reference.seconds, now: now.seconds }
+    measure: ({ build, keys }) =>
+      Effect.map(join(build, keys), ({ joinerHeap, seconds, writerHeap }) => ({
+        joinerHeap: { now: joinerHeap, reference: writerHeap },
+        firstSync: { now: seconds }
       }))
   })
 ]

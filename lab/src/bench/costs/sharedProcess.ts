@@ -13,8 +13,7 @@ export const measureAlone = (build: Build, name: Name, env?: Record<string, stri
 
 export const sharedProcess = names.map((name) =>
   Experiment.make({
-    rows: { [name]: { title: figures[name].title, unit: figures[name].unit, atMost: 1 } },
-    against: "b6bf930",
-    measure: ({ inBoth }) => Effect.map(inBoth((build) => measureAlone(build, name)), (pair) => ({ [name]: pair }))
+    rows: { [name]: { title: figures[name].title, unit: figures[name].unit } },
+    measure: ({ build }) => Effect.map(measureAlone(build, name), (now) => ({ [name]: { now } }))
   })
 )

@@ -53,19 +53,19 @@ export const start = Effect.fnUntraced(function*(build: Build, form: Form) {
   return yield* Experiment.resultOf<Startup>(args, { GOSSIP_LOCAL_DIRECTORY: folder })
 }, Effect.scoped)
 
-const reference = "its imports of Effect"
+const peer = "its imports of Effect"
 
 export const startup = Experiment.make({
   rows: {
-    startCpu: { title: "start of the quickstart, CPU", unit: "ms", reference, atMost: 1.5 },
-    startMemory: { title: "start of the quickstart, memory", unit: "MB", reference, atMost: 1.2 }
+    startCpu: { title: "start of the quickstart, CPU", unit: "ms", peer: { title: peer, atMost: 1.5 } },
+    startMemory: { title: "start of the quickstart, memory", unit: "MB", peer: { title: peer, atMost: 1.2 } }
   },
   rounds: 10,
-  measure: Effect.fnUntraced(function*({ inTurn, now: build }) {
-    const { now, reference } = yield* inTurn({ reference: start(build, "imports"), now: start(build, "modules") })
+  measure: Effect.fnUntraced(function*({ build, withPeer }) {
+    const { now, reference } = yield* withPeer(start(build, "modules"), start(build, "imports"))
     return {
-      startCpu: { reference: reference.cpu, now: now.cpu },
-      startMemory: { reference: reference.memory, now: now.memory }
+      startCpu: { reference: reference?.cpu, now: now.cpu },
+      startMemory: { reference: reference?.memory, now: now.memory }
     }
   })
 })

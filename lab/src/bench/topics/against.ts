@@ -18,9 +18,8 @@ export interface Options {
 
 type Result = Effect.Success<ReturnType<Cluster.Cluster["measure"]>>
 
-const minRateRatio = 0.9
-const maxRumorRatio = 0.1
-const maxCpuRatio = 0.6
+const minRateRatio = 1 - Builds.tolerance
+const maxCostRatio = 1 + Builds.tolerance
 
 /** The number of bursts that each set of processes publishes. */
 const burstsPerRound = 5
@@ -82,10 +81,10 @@ export const measure = Effect.fnUntraced(function*({ against, rounds, seconds, w
     }))
     const rumors = compare(results, "rumors")
     const cpu = compare(results, "cpuMicrosPerMessage")
-    const holds = rumors.ratio <= maxRumorRatio && cpu.ratio <= maxCpuRatio && faultsOf(results.now) === 0
+    const holds = rumors.ratio <= maxCostRatio && cpu.ratio <= maxCostRatio && faultsOf(results.now) === 0
     yield* Console.log(
       `${holds ? "✓" : "✗"} a burst of 600 messages after a pause: ${rumors.now} rumors, ${rumors.ratio}× ${against} ` +
-        `(at most ${maxRumorRatio}), and ${cpu.now} µs of CPU time for each message, ${cpu.ratio}× (at most ${maxCpuRatio})`
+        `(at most ${maxCostRatio}), and ${cpu.now} µs of CPU time for each message, ${cpu.ratio}× (at most ${maxCostRatio})`
     )
     return { rumors, cpu, holds }
   })

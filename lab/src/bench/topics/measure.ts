@@ -1,5 +1,5 @@
 /**
- * `pnpm bench topics`: compares a topic with default options to Redis pub/sub, and to an older commit.
+ * `pnpm bench topics`: compares a topic with default options to Redis pub/sub.
  *
  * Each case starts new processes for each set-up, and warms them up with its own load.
  */
@@ -39,41 +39,40 @@ const ratioOf = (now: number, reference: number): number => Number.round(now / r
 const makeCases = Effect.fnUntraced(function*({ seconds, warmUp }: Options) {
   const server = yield* startRedis
   const tree = yield* Builds.ofWorkingTree
-  const older = yield* Effect.cached(Builds.ofCommit(Builds.before))
 
-  const warmedUp = Effect.fnUntraced(function*(setup: Setup, build: Builds.Build, load: Load, origins: number) {
-    const cluster = yield* Cluster.start(setup, build, server.url)
+  const warmedUp = Effect.fnUntraced(function*(setup: Setup, load: Load, origins: number) {
+    const cluster = yield* Cluster.start(setup, tree, server.url)
     const first = yield* cluster.measure({ ...load, millis: 1000 * warmUp }, origins)
     if (setup === "now" && !isIntact(first)) return yield* Effect.die(`the warm-up has ${describe(first)}`)
     return cluster
   })
 
-  const run = Effect.fnUntraced(function*(setup: Setup, build: Builds.Build, load: Load, origins = 1) {
-    const cluster = yield* warmedUp(setup, build, load, origins)
+  const run = Effect.fnUntraced(function*(setup: Setup, load: Load, origins = 1) {
+    const cluster = yield* warmedUp(setup, load, origins)
     return yield* cluster.measure({ ...load, millis: 1000 * seconds }, origins)
   }, Effect.scoped)
 
   const rate = Effect.fnUntraced(function*(size: number, origins: number, atLeast: number) {
-    const redis = yield* run("redis", tree, flood(size), origins)
-    const now = yield* run("now", tree, flood(size), origins)
+    const redis = yield* run("redis", flood(size), origins)
+    const now = yield* run("now", flood(size), origins)
     const ratio = ratioOf(now.perSecond, redis.perSecond)
     const text = `${size} B from ${origins} of ${processes} processes: ${now.perSecond} per second, ` +
-      `${ratio}× Redis (at least ${atLeast}), ${describe(now)}`
+      `${ratio}× the ${redis.perSecond} of Redis (at least ${atLeast}), ${describe(now)}`
     return { text, redis, now, ratio, holds: ratio >= atLeast && isHealthy(now) }
   })
 
   const latency = Effect.gen(function*() {
-    const redis = yield* run("redis", tree, steady)
-    const before = yield* run("before", yield* older, steady)
-    const now = yield* run("now", tree, steady)
+    const redis = yield* run("redis", steady)
+    const now = yield* run("now", steady)
     const ratio = ratioOf(now.medianMs, redis.medianMs)
-    const text = `10,000 per second: median ${now.medianMs} ms, ${ratio}× Redis (at most 4), ` +
-      `p99 ${now.p99Ms} ms (before ${before.p99Ms}), ${describe(now)}`
-    return { text, redis, before, now, ratio, holds: ratio <= 4 && now.p99Ms <= before.p99Ms && isHealthy(now) }
+    const text =
+      `10,000 per second: median ${now.medianMs} ms, ${ratio}× the ${redis.medianMs} ms of Redis (at most 4), ` +
+      `p99 ${now.p99Ms} ms (Redis ${redis.p99Ms} ms), ${describe(now)}`
+    return { text, redis, now, ratio, holds: ratio <= 4 && isHealthy(now) }
   })
 
   const paused = Effect.fnUntraced(function*(load: Load) {
-    const cluster = yield* warmedUp("now", tree, load, 1)
+    const cluster = yield* warmedUp("now", load, 1)
     yield* Effect.forkScoped(Effect.delay(cluster.pause(pauseMillis), 500))
     const now = yield* cluster.measure({ ...load, millis: pauseMillis + 2000 })
     const isTold = load.perSecond === undefined && now.gaps > 0 && now.misordered === 0
@@ -81,20 +80,13 @@ const makeCases = Effect.fnUntraced(function*({ seconds, warmUp }: Options) {
     return { text, now, holds: isIntact(now) || isTold }
   }, Effect.scoped)
 
-  const spread = (build: Builds.Build) =>
-    Effect.flatMap(
-      build.program(Path.join(import.meta.dirname, "crowd.ts")),
-      (file) => resultOf<Effect.Success<ReturnType<typeof Broadcast.measure>>>([file])
-    )
-
   const crowd = Effect.gen(function*() {
-    const before = yield* spread(yield* older)
-    const now = yield* spread(tree)
-    const ratio = ratioOf(now.t100Ms, before.t100Ms)
-    const text = `100 B reach 64 nodes of one process in ${now.t100Ms} ms (before ${before.t100Ms}), ` +
+    const program = yield* tree.program(Path.join(import.meta.dirname, "crowd.ts"))
+    const now = yield* resultOf<Effect.Success<ReturnType<typeof Broadcast.measure>>>([program])
+    const text = `100 B reach 64 nodes of one process in ${now.t100Ms} ms, ` +
       `with ${now.payloadPerNode} copies for each node (at most 1.1)`
     const isComplete = now.complete === now.publishes
-    return { text, before, now, ratio, holds: ratio <= 1 && now.payloadPerNode <= 1.1 && isComplete }
+    return { text, now, holds: now.payloadPerNode <= 1.1 && isComplete }
   })
 
   return {

@@ -1,7 +1,7 @@
 /** The messages between the processes of `pnpm bench topics`. */
 
-/** `now` and `before` are gossip nodes of the working tree and of the older commit. */
-export const setups = ["redis", "before", "now"] as const
+/** `now` runs gossip nodes, and `redis` runs clients of one Redis server. */
+export const setups = ["redis", "now"] as const
 export type Setup = typeof setups[number]
 
 export const processes = 3

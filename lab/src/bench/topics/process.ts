@@ -147,8 +147,7 @@ const gossip = Effect.gen(function*() {
   const topic = yield* Messages
   const { awaitMembers, changes } = yield* Membership.Membership
   const onGap = () => Effect.sync(() => void totals.gaps++)
-  // the older commit reports no gaps
-  const messages = env.setup === "before" ? topic.messages as never : yield* topic.subscribe({ onGap })
+  const messages = yield* topic.subscribe({ onGap })
   yield* messages.pipe(
     Stream.runForEach(({ payload }) => Effect.sync(() => receive(payload))),
     Effect.forkScoped({ startImmediately: true })

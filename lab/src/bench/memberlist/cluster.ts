@@ -1,0 +1,155 @@
+/**
+ * A cluster of real processes on the loopback interface. The same code drives the programs of both libraries.
+ *
+ * A process reads its name, its port, its seed and its key from the `GOSSIP_` variables. It then reads orders from its
+ * standard input, and prints events. Each event ends with its time, in milliseconds since 1970.
+ *
+ * ```text
+ * order           event
+ *                 ready PID                      the process reads orders from now on
+ *                 joined NAME                    it has learned of a member
+ *                 died NAME                      it has declared a member dead
+ * publish TEXT    published TEXT                 it is about to publish the message
+ *                 received TEXT                  the message has reached its application
+ * usage ID        usage ID CPU_MICROS BYTES      its CPU time and its sent bytes so far
+ * ```
+ */
+import { Array, Effect, FileSystem } from "effect"
+import { randomBytes, randomUUID } from "node:crypto"
+import { type Child, run, startCommand } from "../../../../tests/support/processes.ts"
+import { freePort } from "../../../../tests/support/servers/freePort.ts"
+
+/** The path of a program, followed by its arguments. */
+export type Program = readonly [string, ...ReadonlyArray<string>]
+
+export type Cluster = Effect.Success<ReturnType<typeof start>>
+
+interface Process {
+  readonly name: string
+  readonly child: Child
+  readonly pid: number
+  readonly startedAt: number
+}
+
+/** The size of a message, in bytes. */
+export const messageSize = 100
+
+const timeLimit = "2 minutes"
+
+const concurrently = { concurrency: "unbounded" } as const
+
+const now = (): number => performance.timeOrigin + performance.now()
+
+/** Waits for an event that begins with these words, and returns the numbers that follow them. */
+const awaitEvent = ({ child, name }: Pick<Process, "child" | "name">, words: string) =>
+  child.wrote(new RegExp(`^${words} (.*)\n`, "m")).pipe(
+    Effect.map((match) => match[1]!.split(" ").map(Number)),
+    Effect.timeoutOrElse({
+      duration: timeLimit,
+      orElse: () => Effect.die(new Error(`the process ${name} has not reported "${words}" within ${timeLimit}`))
+    })
+  )
+
+/** Waits until all of these processes have reported an event, and returns the latest time. */
+const awaitAll = (processes: ReadonlyArray<Process>, words: string) =>
+  Effect.map(
+    Effect.forEach(processes, (each) => awaitEvent(each, words), concurrently),
+    (times) => Math.max(...times.flat())
+  )
+
+/** Returns the resident memory of a process, in bytes. */
+const memoryOf = Effect.fnUntraced(function*({ pid }: Process) {
+  const fs = yield* FileSystem.FileSystem
+  const kibibytes = process.platform === "linux"
+    ? /^VmRSS:\s*(\d+)/m.exec(yield* fs.readFileString(`/proc/${pid}/status`))![1]
+    : yield* run("ps", ["-o", "rss=", "-p", String(pid)])
+  return 1024 * Number(kibibytes)
+})
+
+const usageOf = Effect.fnUntraced(function*(member: Process) {
+  const order = `usage ${randomUUID()}`
+  yield* member.child.type(order)
+  const [cpuMicros, bytes, at] = yield* awaitEvent(member, order)
+  return { cpuMicros: cpuMicros!, bytes: bytes!, at: at! }
+})
+
+/** Starts the processes of a new cluster. They are killed when the scope closes, even if they are frozen. */
+export const start = Effect.fnUntraced(function*([command, ...args]: Program, size: number) {
+  const key = randomBytes(32).toString("base64")
+  const seedPort = yield* freePort
+  const started: Array<Process> = []
+  /** The time at which each process was killed or frozen, by its name. */
+  const stoppedAt = new Map<string, number>()
+  const running = () => started.filter(({ name }) => !stoppedAt.has(name))
+
+  const startProcess = Effect.fnUntraced(function*(index: number) {
+    const name = `node-${index + 1}`
+    const env = {
+      GOSSIP_NAME: name,
+      GOSSIP_PORT: String(index === 0 ? seedPort : yield* freePort),
+      GOSSIP_SEEDS: `127.0.0.1:${seedPort}`,
+      GOSSIP_KEYS: key,
+      // This cache would shorten our start, but it is not a default of Node.js.
+      NODE_COMPILE_CACHE: undefined
+    }
+    const startedAt = now()
+    const child = yield* startCommand(command, args, { env })
+    const [pid] = yield* awaitEvent({ name, child }, "ready")
+    const added: Process = { name, child, pid: pid!, startedAt }
+    started.push(added)
+    return added
+  })
+
+  const othersThan = (member: Process) => running().filter((other) => other !== member)
+
+  yield* startProcess(0)
+  yield* Effect.forEach(Array.range(1, size - 1), startProcess, { concurrency: 2 })
+
+  return {
+    /** Waits until each process knows all others. */
+    awaitMembers: Effect.suspend(() =>
+      Effect.forEach(running(), (member) => awaitAll(othersThan(member), `joined ${member.name}`), { discard: true })
+    ),
+
+    /** The CPU time and the sent bytes of each running process since its start, and the time of the reading. */
+    usage: Effect.suspend(() => Effect.forEach(running(), usageOf, concurrently)),
+
+    /** The resident memory of each running process, in bytes. */
+    memory: Effect.suspend(() => Effect.forEach(running(), memoryOf)),
+
+    /** Publishes a message, and returns the milliseconds until all other processes have it. */
+    publish: Effect.gen(function*() {
+      // The text is random, because memberlist compresses its datagrams.
+      const text = randomBytes(messageSize).toString("base64url").slice(0, messageSize)
+      const origin = running().at(-1)!
+      yield* origin.child.type(`publish ${text}`)
+      const receivedAt = yield* awaitAll(othersThan(origin), `received ${text}`)
+      return receivedAt - (yield* awaitAll([origin], `published ${text}`))
+    }),
+
+    /** Starts a further process, and returns the milliseconds until all others know it. */
+    add: Effect.gen(function*() {
+      const added = yield* startProcess(started.length)
+      return (yield* awaitAll(othersThan(added), `joined ${added.name}`)) - added.startedAt
+    }),
+
+    /** Kills or freezes the oldest process except the seed. Returns the milliseconds until all have declared it dead. */
+    stop: Effect.fnUntraced(function*(signal: "SIGKILL" | "SIGSTOP") {
+      const { child, name } = running()[1]!
+      const signalledAt = now()
+      stoppedAt.set(name, signalledAt)
+      yield* child.signal(signal)
+      const diedAt = yield* awaitAll(running(), `died ${name}`)
+      if (signal === "SIGSTOP") yield* child.signal("SIGKILL")
+      return diedAt - signalledAt
+    }),
+
+    /** The number of processes that some other process has declared dead while they were running. */
+    falseDeaths: Effect.gen(function*() {
+      const outputs = yield* Effect.forEach(started, ({ child }) => child.stdout)
+      const deaths = outputs.flatMap((output) => [...output.matchAll(/^died (\S+) (\S+)\n/gm)])
+      const early = deaths.filter(([, name, at]) => Number(at) < (stoppedAt.get(name!) ?? Infinity))
+      return new Set(early.map(([, name]) => name)).size
+    })
+  }
+})

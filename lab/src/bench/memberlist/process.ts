@@ -1,0 +1,52 @@
+/**
+ * One process of effect-gossip in `pnpm bench memberlist`. It has the default options, a cluster key and one topic.
+ * `cluster.ts` describes the orders that it reads and the events that it prints.
+ */
+import { Gossip, Membership, Topic } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import { Effect, References, Schema, Stream } from "effect"
+import { createInterface } from "node:readline"
+import { countSentBytes } from "./sentBytes.ts"
+
+class Messages extends Topic.Service<Messages>()("Messages", { payload: Schema.String }) {}
+
+const sentBytes = countSentBytes()
+
+const report = (event: string, subject: string) =>
+  Effect.sync(() => {
+    const now = performance.timeOrigin + performance.now()
+    process.stdout.write(`${event} ${subject} ${now.toFixed(3)}\n`)
+  })
+
+const obey = Effect.fnUntraced(function*(line: string) {
+  const [order, subject] = line.split(" ") as ["publish" | "usage", string]
+  if (order === "publish") {
+    yield* report("published", subject)
+    yield* Messages.use((messages) => messages.publish(subject))
+  } else {
+    const { system, user } = process.cpuUsage()
+    yield* report("usage", `${subject} ${system + user} ${sentBytes()}`)
+  }
+})
+
+const program = Effect.gen(function*() {
+  const membership = yield* Membership.Membership
+  const messages = yield* Messages
+  yield* membership.listen((event) => {
+    if (event._tag === "Joined") return report("joined", event.member.id)
+    return event._tag === "Died" ? report("died", event.member.id) : Effect.void
+  })
+  yield* messages.listen({ onMessage: ({ payload }) => report("received", payload) })
+  yield* report("ready", String(process.pid))
+  // The input ends with the benchmark, and then this process ends too.
+  const input = createInterface({ input: process.stdin }).once("close", () => process.exit())
+  yield* Stream.runForEach(Stream.fromAsyncIterable(input, String), obey)
+})
+
+program.pipe(
+  Effect.scoped,
+  Effect.provide(Messages.layer.pipe(Gossip.provideNode(NodeGossip.layer({ host: "127.0.0.1" })))),
+  Effect.provideService(References.MinimumLogLevel, "Error"),
+  NodeRuntime.runMain
+)
