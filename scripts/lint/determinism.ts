@@ -120,7 +120,7 @@ const inexact = new Set([
 ])
 
 const approximation =
-  "The last bit may differ from engine to engine: use a function such as `ln` in internal/math.ts of core, or whole numbers"
+  "The last bit may differ from engine to engine: use a function such as `ln` in internal/numbers/math.ts of core, or whole numbers"
 
 const propertyName = ({ computed, property }: Node): string | undefined =>
   computed !== true ? property?.name : typeof property?.value === "string" ? property.value : undefined

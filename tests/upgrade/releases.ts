@@ -5,7 +5,7 @@ import { packPackages, type Tarball } from "../../scripts/release/packages.ts"
 import * as Registry from "../../scripts/release/registry.ts"
 import { root, run } from "../support/processes.ts"
 
-/** The versions of a format that a release can read and write: see `packages/core/src/internal/formatVersion.ts`. */
+/** The versions of a format that a release can read and write: see `packages/core/src/internal/encoding/formatVersion.ts`. */
 export interface FormatVersion {
   readonly written: number
   readonly oldest: number

@@ -5,7 +5,7 @@ import * as Swim from "@effect-gossip/core/membership/Swim"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { wireVersion } from "../../../packages/core/src/internal/formatVersion.ts"
+import { wireVersion } from "../../../packages/core/src/internal/encoding/formatVersion.ts"
 import type { MemberUpdate } from "../../../packages/core/src/membership/internal/messages.ts"
 
 /** Returns the initial table of a node. The argument is the node's own incarnation. */

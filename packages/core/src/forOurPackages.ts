@@ -5,11 +5,11 @@
  *
  * @since 0.1.0
  */
-export { NodeId } from "./internal/fields.ts"
-export * as Names from "./internal/names.ts"
-export * as OptionSchema from "./internal/optionSchema.ts"
-export { layerPart, markAsUsed } from "./internal/parts.ts"
-export { DefaultTracer } from "./internal/traceContext.ts"
-export * as Variables from "./internal/variables.ts"
-export { makeWarn } from "./internal/warnings.ts"
+export { NodeId } from "./internal/encoding/messageFields.ts"
+export * as Names from "./internal/encoding/slug.ts"
+export { DefaultTracer } from "./internal/encoding/traceContext.ts"
+export * as OptionSchema from "./internal/options/optionSchema.ts"
+export { layerPart, markAsUsed } from "./internal/options/unusedParts.ts"
+export * as Variables from "./internal/options/variables.ts"
+export { makeWarn } from "./internal/reporting/warnings.ts"
 export { LocalMachine } from "./node/localMachine.ts"

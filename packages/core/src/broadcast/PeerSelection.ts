@@ -13,7 +13,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
-import { layerPart } from "../internal/parts.ts"
+import { layerPart } from "../internal/options/unusedParts.ts"
 import type { LiveMembers, Peer, RandomSource } from "../node/Protocol.ts"
 import { ShuffledRoundRobin, Spatial, Uniform } from "./internal/peerSelection.ts"
 

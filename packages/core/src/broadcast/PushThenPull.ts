@@ -18,9 +18,9 @@
 import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
-import type { GossipError, InvalidOption } from "../internal/errors.ts"
-import { decode, duration, integer, literals } from "../internal/optionSchema.ts"
-import { layerPart } from "../internal/parts.ts"
+import type { GossipError, InvalidOption } from "../internal/errors/gossipError.ts"
+import { decode, duration, integer, literals } from "../internal/options/optionSchema.ts"
+import { layerPart } from "../internal/options/unusedParts.ts"
 import { makeStrategy } from "./internal/strategies/pushThenPull.ts"
 import { Strategy } from "./Strategy.ts"
 

@@ -6,7 +6,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import { printableError } from "../internal/printableError.ts"
+import { printableError } from "../internal/errors/printableError.ts"
 
 /**
  * The payload is larger than `maxPayloadSize`. Nothing was published.

@@ -1,5 +1,5 @@
-import { fnv1a, mix } from "../internal/hash.ts"
-import { IdMap } from "../internal/idMap.ts"
+import { IdMap } from "../internal/collections/idMap.ts"
+import { fnv1a, mix } from "../internal/numbers/hash.ts"
 
 /**
  * A causal context is the set of all writes that a replica has seen (Almeida, Shoker, Baquero 2018, §7.1).

@@ -3,7 +3,7 @@
  * the state will stop tracking their writes one by one, to save space.
  * `../replication/internal/collection/retirement.ts` describes the protocol.
  */
-import type { Reader, Writer } from "../internal/bytes.ts"
+import type { Reader, Writer } from "../internal/encoding/bytes.ts"
 
 export interface RetirementNotice {
   /** A notice replaces all notices of earlier rounds. */

@@ -23,9 +23,9 @@
  * only one byte.
  */
 import * as Schema from "effect/Schema"
-import { Malformed } from "../internal/bytes.ts"
-import { NodeId } from "../internal/fields.ts"
-import { IdMap, IdSet } from "../internal/idMap.ts"
+import { IdMap, IdSet } from "../internal/collections/idMap.ts"
+import { Malformed } from "../internal/encoding/bytes.ts"
+import { NodeId } from "../internal/encoding/messageFields.ts"
 import {
   contains,
   type Context,

@@ -1,5 +1,5 @@
 /** Adapts a kind of CRDT to the replication protocol. */
-import { Malformed } from "../internal/bytes.ts"
+import { Malformed } from "../internal/encoding/bytes.ts"
 import { empty, of, type Replica } from "./causalContext.ts"
 import { maxStateSize } from "./internal/codec.ts"
 import type { DotStore } from "./internal/dotStore.ts"

@@ -9,7 +9,7 @@ import type * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import type { Address } from "../Address.ts"
-import type { Broken, Ended, GaveUp, GossipError } from "../internal/errors.ts"
+import type { Broken, Ended, GaveUp, GossipError } from "../internal/errors/gossipError.ts"
 import type { DirectoryProtocol } from "../node/directory.ts"
 import type { LocalNode } from "../node/LocalNode.ts"
 import type {

@@ -26,7 +26,7 @@ import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import type { Ended, GossipError } from "../internal/errors.ts"
+import type { Ended, GossipError } from "../internal/errors/gossipError.ts"
 
 /**
  * A condition that is not met. `reason` is a sentence for operators.

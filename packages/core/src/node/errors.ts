@@ -7,7 +7,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import { printableError } from "../internal/printableError.ts"
+import { printableError } from "../internal/errors/printableError.ts"
 
 /**
  * Other machines can reach the node, but it has neither a cluster key nor TLS.

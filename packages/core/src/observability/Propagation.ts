@@ -37,7 +37,7 @@
  */
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
-import type { Broken, Ended, GossipError } from "../internal/errors.ts"
+import type { Broken, Ended, GossipError } from "../internal/errors/gossipError.ts"
 import type * as Status from "../node/Status.ts"
 
 /**

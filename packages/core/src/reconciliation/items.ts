@@ -6,7 +6,7 @@
  * the same item is 3 · 10^-10.
  */
 
-import { mixWords } from "../internal/hash.ts"
+import { mixWords } from "../internal/numbers/hash.ts"
 
 /** An item: 64 bits, stored as two numbers, because a `bigint` would be ten times slower. */
 export interface Item {

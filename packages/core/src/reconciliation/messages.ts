@@ -11,8 +11,8 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { attempt, Malformed, numberSize, Writer } from "../internal/bytes.ts"
-import { Uint32, Uint48 } from "../internal/fields.ts"
+import { attempt, Malformed, numberSize, Writer } from "../internal/encoding/bytes.ts"
+import { Uint32, Uint48 } from "../internal/encoding/messageFields.ts"
 
 // -----------------------------------------------------------------------------
 // items

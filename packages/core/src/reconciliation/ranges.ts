@@ -18,7 +18,7 @@
  *
  * Both nodes use the function `compare`, which stores no state.
  */
-import { keyOf } from "../internal/idMap.ts"
+import { keyOf } from "../internal/collections/idMap.ts"
 import type { ItemIndex } from "./itemIndex.ts"
 import { forEachItem } from "./items.ts"
 import {

@@ -58,8 +58,8 @@ import * as Path from "effect/Path"
 import { KeyValueStore } from "effect/persistence/KeyValueStore"
 import type { PlatformError } from "effect/PlatformError"
 import type * as Scope from "effect/Scope"
-import { fromText } from "../internal/bytes.ts"
-import { layerPart } from "../internal/parts.ts"
+import { fromText } from "../internal/encoding/bytes.ts"
+import { layerPart } from "../internal/options/unusedParts.ts"
 import {
   type Loss,
   type NotLoaded,

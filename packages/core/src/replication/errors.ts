@@ -6,10 +6,10 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import { describe } from "../internal/causes.ts"
-import type { Broken, Ended, GossipError } from "../internal/errors.ts"
-import { describeReadable, storeVersion } from "../internal/formatVersion.ts"
-import { printableError } from "../internal/printableError.ts"
+import { describeReadable, storeVersion } from "../internal/encoding/formatVersion.ts"
+import { describe } from "../internal/errors/describeCause.ts"
+import type { Broken, Ended, GossipError } from "../internal/errors/gossipError.ts"
+import { printableError } from "../internal/errors/printableError.ts"
 
 /**
  * The node already has a map or CRDT with this name.

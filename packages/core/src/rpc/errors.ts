@@ -6,7 +6,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import { printableError } from "../internal/printableError.ts"
+import { printableError } from "../internal/errors/printableError.ts"
 
 /**
  * The member has not executed the call, because the node could not open a connection to it, or because its server is

@@ -20,10 +20,10 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Address from "../Address.ts"
-import { ConnectionEnd, type Wire } from "../internal/connectionEnd.ts"
-import type { GossipError, InvalidOption } from "../internal/errors.ts"
-import { decode, integer } from "../internal/optionSchema.ts"
-import { layerPart } from "../internal/parts.ts"
+import { ConnectionEnd, type Wire } from "../internal/connections/connectionEnd.ts"
+import type { GossipError, InvalidOption } from "../internal/errors/gossipError.ts"
+import { decode, integer } from "../internal/options/optionSchema.ts"
+import { layerPart } from "../internal/options/unusedParts.ts"
 import {
   AddressInUse,
   Closed,

@@ -10,7 +10,7 @@ import * as Hex from "effect/encoding/Hex"
 import * as Result from "effect/Result"
 // oxlint-disable-next-line imports/packages -- the committed bytes are in files
 import * as fs from "node:fs"
-import type { FormatVersion } from "../../src/internal/formatVersion.ts"
+import type { FormatVersion } from "../../src/internal/encoding/formatVersion.ts"
 
 export type Entries = Readonly<Record<string, string>>
 

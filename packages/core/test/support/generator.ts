@@ -1,6 +1,6 @@
 /** Random numbers from a seed, for tests with generated input. */
 import { varySeed } from "../../../testkit/src/internal/seedPrefix.ts"
-import { fnv1a, mix } from "../../src/internal/hash.ts"
+import { fnv1a, mix } from "../../src/internal/numbers/hash.ts"
 import type { RandomSource } from "../../src/node/Protocol.ts"
 
 export interface Generator extends RandomSource {

@@ -5,7 +5,7 @@
 import type * as Metric from "effect/Metric"
 import type { Address } from "../../src/Address.ts"
 import * as Addresses from "../../src/Address.ts"
-import { Timers } from "../../src/internal/timers.ts"
+import { Timers } from "../../src/internal/time/timers.ts"
 import type { DirectoryContext, LogLevel } from "../../src/node/directory.ts"
 import { MemberList } from "../../src/node/internal/link/memberList.ts"
 import type { Machine, RandomSource, Sender, Timer } from "../../src/node/Protocol.ts"

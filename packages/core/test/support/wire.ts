@@ -9,7 +9,7 @@ export {
   type Tag,
   tags
 } from "../../src/allMessages.ts"
-export * from "../../src/internal/fields.ts"
+export * from "../../src/internal/encoding/messageFields.ts"
 export * from "../../src/membership/internal/messages.ts"
 export * from "../../src/membership/internal/swim/messages.ts"
 export * from "../../src/node/internal/frame.ts"

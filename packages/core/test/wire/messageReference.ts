@@ -2,7 +2,7 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as SchemaAST from "effect/SchemaAST"
-import { kindOf } from "../../src/internal/codec.ts"
+import { kindOf } from "../../src/internal/encoding/messageCodec.ts"
 
 const introduction = `# Message reference
 

@@ -1,6 +1,6 @@
 /**
  * Checks and raises the format record of a lease store. This record holds the format version of all other records in
- * the store. `internal/formatVersion.ts` in `core` has the rules for these versions.
+ * the store. `internal/encoding/formatVersion.ts` in `core` has the rules for these versions.
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

@@ -20,7 +20,7 @@
  * This file handles the messages, and `lifecycleHandoff.ts` repeats the request until the member lacks nothing.
  */
 import type { Address } from "../../Address.ts"
-import { IdSet } from "../../internal/idMap.ts"
+import { IdSet } from "../../internal/collections/idMap.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import { isFireAndForget } from "../fireAndForget.ts"
 import type { Environment } from "./environment.ts"

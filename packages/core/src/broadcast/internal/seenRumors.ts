@@ -1,4 +1,4 @@
-import { DuplicateFilter } from "../../internal/duplicateFilter.ts"
+import { DuplicateFilter } from "../../internal/collections/duplicateFilter.ts"
 
 /**
  * Upper bound for the time that a rumor spends in transit, in milliseconds. A rumor's reported age excludes transit

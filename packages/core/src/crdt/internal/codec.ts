@@ -1,5 +1,5 @@
 /** The writer and the reader of CRDT states. Each state has exactly one encoding, and the reader rejects all others. */
-import { fromUtf8, Malformed, Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
+import { fromUtf8, Malformed, Reader, toText, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
 
 /** Maximum size of an encoded state in bytes. */
 export const maxStateSize = 1024 * 1024

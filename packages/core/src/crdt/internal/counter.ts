@@ -16,7 +16,7 @@
  *
  * @pure
  */
-import { Malformed } from "../../internal/bytes.ts"
+import { Malformed } from "../../internal/encoding/bytes.ts"
 import { isSameReplica, of, type Replica } from "../causalContext.ts"
 import { nextDot, type State } from "../state.ts"
 import type { StateReader } from "./codec.ts"

@@ -1,7 +1,7 @@
 /** The error that a failed CRDT write returns. The module `Crdt` exports it. */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { printableError } from "../../internal/printableError.ts"
+import { printableError } from "../../internal/errors/printableError.ts"
 
 /**
  * The reason why a write is impossible. Nothing was written.

@@ -13,7 +13,7 @@
  *
  * The join is commutative, associative and idempotent, provided that the context contains every dot in the store.
  */
-import { Malformed } from "../../internal/bytes.ts"
+import { Malformed } from "../../internal/encoding/bytes.ts"
 import {
   compareDots,
   contains,

@@ -17,7 +17,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
-import { monotonicMillis } from "../../internal/monotonicTime.ts"
+import { monotonicMillis } from "../../internal/time/monotonicTime.ts"
 import type { Handoff } from "../Lifecycle.ts"
 import type { Delivery } from "./delivery.ts"
 

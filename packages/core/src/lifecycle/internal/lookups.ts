@@ -7,7 +7,7 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { type Address, isNumeric } from "../../Address.ts"
-import { within } from "../../internal/timeLimits.ts"
+import { within } from "../../internal/time/timeLimits.ts"
 import { discoverySeed } from "../../membership/seedNames.ts"
 import type { TransportError, UnknownHost, Unreachable } from "../../transport/errors.ts"
 import { Transport } from "../../transport/Transport.ts"

@@ -10,8 +10,8 @@
  * laptop gossiped its old table, n3 would appear again at all nodes. So after such a sleep, each member is
  * "unconfirmed" until there is evidence that it still runs, and this node sends no updates about it.
  */
-import { wireVersion } from "../../internal/formatVersion.ts"
-import { PauseDetector } from "../../internal/pauseDetector.ts"
+import { wireVersion } from "../../internal/encoding/formatVersion.ts"
+import { PauseDetector } from "../../internal/time/pauseDetector.ts"
 import type { DirectoryContext } from "../../node/directory.ts"
 import type { MembershipEvent } from "./events/membershipEvent.ts"
 import { Verifier } from "./joining/verifier.ts"

@@ -5,7 +5,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { ClockOnRefusal, Incarnation, Metadata, NodeId, Uint32 } from "../../internal/fields.ts"
+import { ClockOnRefusal, Incarnation, Metadata, NodeId, Uint32 } from "../../internal/encoding/messageFields.ts"
 
 /** Maximum number of updates in one message. Larger tables need several syncs. */
 export const maxMemberUpdates = 65_536

@@ -1,5 +1,5 @@
 /** Options that all membership protocols share. */
-import { duration, integer } from "../../internal/optionSchema.ts"
+import { duration, integer } from "../../internal/options/optionSchema.ts"
 
 /**
  * Upper bound for the time between two attempts to reach a dead member or an absent seed, 100 ms to 24 h. Default: 30

@@ -1,7 +1,7 @@
 /** Gives services such as `Quorum` and `PhiDetector` access to the state machine that the node runs. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import { type Ended, fail, type GaveUp, type GossipError } from "../../internal/errors.ts"
+import { type Ended, fail, type GaveUp, type GossipError } from "../../internal/errors/gossipError.ts"
 import type { DirectoryProtocol } from "../../node/directory.ts"
 import type { MembershipMachine } from "./baseMachine.ts"
 import type { Message } from "./protocol.ts"

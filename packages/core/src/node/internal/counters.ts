@@ -4,7 +4,7 @@
 import type * as Context from "effect/Context"
 import { constVoid } from "effect/Function"
 import * as Metric from "effect/Metric"
-import * as GossipMetrics from "../../internal/metrics.ts"
+import * as GossipMetrics from "../../internal/reporting/metrics.ts"
 
 export type Attributes = { readonly [name: string]: string }
 

@@ -29,8 +29,8 @@
  *
  * @since 0.1.0
  */
-import { describeReadable, isReadable, magic, wireVersion } from "../../internal/formatVersion.ts"
-import { fnv1a, mixWords } from "../../internal/hash.ts"
+import { describeReadable, isReadable, magic, wireVersion } from "../../internal/encoding/formatVersion.ts"
+import { fnv1a, mixWords } from "../../internal/numbers/hash.ts"
 import type { Peer } from "../Protocol.ts"
 
 /** Size of the header, in bytes. */

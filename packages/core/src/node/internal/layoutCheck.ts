@@ -3,13 +3,13 @@
  *
  * A map stores its keys and values in that layout, and finds a key by its bytes. With another layout, a stored key
  * would read as absent, and the node would store entries that other versions cannot read. The node could not talk to
- * its peers either, because `codec.ts` and the hand-written codecs read and write those bytes directly.
+ * its peers either, because `messageCodec.ts` and the hand-written codecs read and write those bytes directly.
  */
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { describeEffectChange } from "../../internal/changedEffect.ts"
+import { describeEffectChange } from "../../internal/reporting/changedEffect.ts"
 
 /** A value that shows one part of the layout. */
 interface Sample {

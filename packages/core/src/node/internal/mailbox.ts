@@ -4,7 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import type * as Scheduler from "effect/Scheduler"
-import { RingBuffer } from "../../internal/ringBuffer.ts"
+import { RingBuffer } from "../../internal/collections/ringBuffer.ts"
 import type { Mail } from "./actor.ts"
 
 export class Mailbox {

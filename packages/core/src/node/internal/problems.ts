@@ -4,7 +4,7 @@
  *
  * The text of a warning states the cause in its first sentence, and the remedy in the rest.
  */
-import { RecentMap } from "../../internal/recentMap.ts"
+import { RecentMap } from "../../internal/collections/recentMap.ts"
 import type { Diagnosis, Problem, ProblemType } from "../Status.ts"
 
 /**

@@ -3,7 +3,7 @@
  * node sets anyway. The part of a stall before the timer is due goes unnoticed, so a stall can be longer than measured,
  * by at most the time between two timers.
  */
-import { PauseDetector } from "../../internal/pauseDetector.ts"
+import { PauseDetector } from "../../internal/time/pauseDetector.ts"
 import type { Status, Warn } from "../Status.ts"
 
 // All times are in milliseconds.

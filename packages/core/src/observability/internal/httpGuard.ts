@@ -12,10 +12,10 @@ import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { toUtf8 } from "../../internal/bytes.ts"
-import type { GossipError, InvalidOption } from "../../internal/errors.ts"
-import { decodeSecret, text } from "../../internal/optionSchema.ts"
-import * as Variables from "../../internal/variables.ts"
+import { toUtf8 } from "../../internal/encoding/bytes.ts"
+import type { GossipError, InvalidOption } from "../../internal/errors/gossipError.ts"
+import { decodeSecret, text } from "../../internal/options/optionSchema.ts"
+import * as Variables from "../../internal/options/variables.ts"
 
 /**
  * Options of a guard.

@@ -19,8 +19,8 @@
  *
  * A copy that has missed the second change has the highest version 3, but its revisions add up to 2. It has a _gap_.
  */
-import { fnv1a, mix } from "../../internal/hash.ts"
-import { IdMap } from "../../internal/idMap.ts"
+import { IdMap } from "../../internal/collections/idMap.ts"
+import { fnv1a, mix } from "../../internal/numbers/hash.ts"
 import { maxNumber } from "./messages.ts"
 import { type Content, free, type Slot } from "./slot.ts"
 

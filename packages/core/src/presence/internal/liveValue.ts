@@ -8,8 +8,8 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
-import type { GaveUp, GossipError } from "../../internal/errors.ts"
-import { KeepNewest, Subscriptions } from "../../internal/subscription.ts"
+import { KeepNewest, Subscriptions } from "../../internal/application/subscription.ts"
+import type { GaveUp, GossipError } from "../../internal/errors/gossipError.ts"
 
 /**
  * An update starts a pause only if it causes at least this many units of work. Waking one subscriber is one unit. So a

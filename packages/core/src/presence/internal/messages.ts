@@ -6,7 +6,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { NodeId, Uint32 } from "../../internal/fields.ts"
+import { NodeId, Uint32 } from "../../internal/encoding/messageFields.ts"
 
 /** The largest list id, version and number of changes. */
 export const maxNumber = 2 ** 48 - 1

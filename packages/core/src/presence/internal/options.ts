@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema"
-import { integer, withDefault } from "../../internal/optionSchema.ts"
+import { integer, withDefault } from "../../internal/options/optionSchema.ts"
 import { defaultLimits } from "./table.ts"
 
 const kibibyte = 1024

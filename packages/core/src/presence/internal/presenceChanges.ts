@@ -1,5 +1,5 @@
 /** The changes of a presence service that one subscriber has not seen yet. */
-import { batchSize, type Buffer } from "../../internal/subscription.ts"
+import { batchSize, type Buffer } from "../../internal/application/subscription.ts"
 import type { Slot } from "./slot.ts"
 
 /**

@@ -13,7 +13,7 @@
  * In memory, `service`, `key` and `value` are binary strings, with one character for each byte.
  */
 import { sha256 } from "@noble/hashes/sha2.js"
-import { attempt, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
+import { attempt, type Reader, toText, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
 
 export interface Content {
   /** Identifies the presence service of the entry, by the first 6 bytes of a hash of its name. */

@@ -5,7 +5,7 @@
  * The `rateless` strategy compares two sets by _coded symbols_, which are XOR sums of subsets of the items. It uses
  * this list to correct the symbols that were received before a change.
  */
-import { keyOf } from "../../internal/idMap.ts"
+import { keyOf } from "../../internal/collections/idMap.ts"
 
 export class ChangeLog {
   /** The number of changes so far. */

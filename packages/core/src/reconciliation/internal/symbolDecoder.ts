@@ -10,7 +10,7 @@
  * An attacker cannot make the decoder run for a long time, because each symbol and each change can yield at most one
  * item.
  */
-import { keyOf } from "../../internal/idMap.ts"
+import { keyOf } from "../../internal/collections/idMap.ts"
 import { check } from "../items.ts"
 import type { Symbols } from "../messages.ts"
 import { Mapping } from "./symbols.ts"

@@ -3,7 +3,7 @@
  * cluster. The handoff uses them to give this node's data to another member before the node leaves.
  */
 import * as Effect from "effect/Effect"
-import { within } from "../../internal/timeLimits.ts"
+import { within } from "../../internal/time/timeLimits.ts"
 import type { Handoff, HandoffStatus } from "../../lifecycle/Lifecycle.ts"
 import type { Attached } from "../../node/LocalNode.ts"
 import type { Peer } from "../../node/Protocol.ts"

@@ -9,8 +9,8 @@
  *
  * The node has at most one open request for each member. Questions that arise in the meantime share the next request.
  */
-import { Writer } from "../../internal/bytes.ts"
-import { RecentMap } from "../../internal/recentMap.ts"
+import { RecentMap } from "../../internal/collections/recentMap.ts"
+import { Writer } from "../../internal/encoding/bytes.ts"
 import type { Peer, ProtocolContext } from "../../node/Protocol.ts"
 import { summaryOf } from "../internal/antiEntropy/antiEntropy.ts"
 import type { CollectionState } from "../internal/collection/collectionState.ts"

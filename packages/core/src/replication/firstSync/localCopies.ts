@@ -6,7 +6,7 @@
  * also provides the state of each copy, for which other members ask during their own first sync and handoff.
  */
 import * as Effect from "effect/Effect"
-import { RecentMap } from "../../internal/recentMap.ts"
+import { RecentMap } from "../../internal/collections/recentMap.ts"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { type Attached, LocalNode } from "../../node/LocalNode.ts"

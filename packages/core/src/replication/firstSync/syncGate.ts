@@ -5,7 +5,7 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
-import { type Ended, fail, type GaveUp, type GossipError } from "../../internal/errors.ts"
+import { type Ended, fail, type GaveUp, type GossipError } from "../../internal/errors/gossipError.ts"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import { type Condition, Readiness } from "../../node/Readiness.ts"

@@ -18,7 +18,7 @@
  * After a defect, the node *restarts* the protocol with a new state machine.
  */
 import type { Address } from "../../Address.ts"
-import { fnv1a } from "../../internal/hash.ts"
+import { fnv1a } from "../../internal/numbers/hash.ts"
 import type { Machine, MemberChange, Protocol, ProtocolContext, Sender, Timer } from "../../node/Protocol.ts"
 import { CopyStates } from "../firstSync/copyStates.ts"
 import { Exchanges } from "../firstSync/exchanges.ts"

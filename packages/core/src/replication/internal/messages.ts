@@ -11,7 +11,14 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { ClusterName, Incarnation, maxNodeIdSize, NodeId, Uint32, Uint48 } from "../../internal/fields.ts"
+import {
+  ClusterName,
+  Incarnation,
+  maxNodeIdSize,
+  NodeId,
+  Uint32,
+  Uint48
+} from "../../internal/encoding/messageFields.ts"
 import { SessionRequest, SessionResponse } from "../../reconciliation/messages.ts"
 
 // -----------------------------------------------------------------------------

@@ -6,7 +6,7 @@
  */
 import type { Writer } from "../../crdt/Crdt.ts"
 import type { States } from "../../crdt/states.ts"
-import type { Timestamp } from "../../internal/hybridLogicalClock.ts"
+import type { Timestamp } from "../../internal/time/hybridLogicalClock.ts"
 import type { LaggingMember } from "../errors.ts"
 import type { CopyState as CopyStateSchema } from "./messages.ts"
 

@@ -4,7 +4,7 @@
  */
 import * as Schema from "effect/Schema"
 import * as AntiEntropy from "../../broadcast/AntiEntropy.ts"
-import { duration, integer, withDefault } from "../../internal/optionSchema.ts"
+import { duration, integer, withDefault } from "../../internal/options/optionSchema.ts"
 
 const kibibyte = 1024
 

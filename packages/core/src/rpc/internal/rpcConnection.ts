@@ -3,7 +3,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type { FromClientEncoded, FromServerEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import type { Parser } from "effect/rpc/RpcSerialization"
-import { toUtf8 } from "../../internal/bytes.ts"
+import { toUtf8 } from "../../internal/encoding/bytes.ts"
 
 /** The largest request or response, in bytes. Effect's serializations do not accept larger messages. */
 export const maxSize = 16 * 1024 * 1024

@@ -6,7 +6,7 @@
  * names its channel, and one carries its trace context. The id of a large rumor is a hash of the whole payload, so that
  * id also protects the header and the boundaries of the messages.
  */
-import { attempt, Malformed, numberSize, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
+import { attempt, Malformed, numberSize, type Reader, toText, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
 
 /** Maximum number of messages in a batch. It limits the work that one rumor causes for a subscriber. */
 export const maxBatchMessages = 4096

@@ -8,8 +8,8 @@
  */
 import { type Limits, maxStreamedSize } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
-import { IdMap } from "../../internal/idMap.ts"
-import { RingBuffer } from "../../internal/ringBuffer.ts"
+import { IdMap } from "../../internal/collections/idMap.ts"
+import { RingBuffer } from "../../internal/collections/ringBuffer.ts"
 
 /**
  * The size of a _window_ in bytes. As in TCP, the window limits how much data of one topic can be on its way to a

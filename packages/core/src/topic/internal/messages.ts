@@ -7,7 +7,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { TopicName } from "../../broadcast/protocol.ts"
-import { Uint32, Uint48 } from "../../internal/fields.ts"
+import { Uint32, Uint48 } from "../../internal/encoding/messageFields.ts"
 
 /**
  * The fields that name one batch. The name of the publisher is known from the sender or the receiver of the message.

@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema"
-import { boolean, duration, integer } from "../../internal/optionSchema.ts"
+import { boolean, duration, integer } from "../../internal/options/optionSchema.ts"
 
 /** The ranges and defaults of the options of a topic. `Topic.Options` documents them. */
 export const TopicOptions = Schema.Struct({

@@ -11,7 +11,7 @@ import { type Message as BroadcastMessage, unpackIds } from "../../../src/broadc
 import { combine, type SpreadReport } from "../../../src/broadcast/internal/strategies/spreadReport.ts"
 import { uniform } from "../../../src/broadcast/PeerSelection.ts"
 import type { Host, Rumor, Strategy, StrategyInstance } from "../../../src/broadcast/Strategy.ts"
-import { Timers } from "../../../src/internal/timers.ts"
+import { Timers } from "../../../src/internal/time/timers.ts"
 import { MemberList } from "../../../src/node/internal/link/memberList.ts"
 import type { Machine, MemberChange, Peer, RandomSource } from "../../../src/node/Protocol.ts"
 import { generator } from "../../support/generator.ts"

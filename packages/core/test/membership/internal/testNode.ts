@@ -1,7 +1,7 @@
 /** Runs a membership machine without a node. The harness of each protocol extends this class. */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
-import { wireVersion } from "../../../src/internal/formatVersion.ts"
+import { wireVersion } from "../../../src/internal/encoding/formatVersion.ts"
 import type { MembershipMachine, NodeOptions } from "../../../src/membership/internal/baseMachine.ts"
 import type { MembershipEvent } from "../../../src/membership/internal/events/membershipEvent.ts"
 import type { SeedFailure } from "../../../src/membership/internal/joining/joining.ts"

@@ -4,8 +4,8 @@
  */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
-import { defaultsOf } from "../../../src/internal/optionSchema.ts"
-import { Timers } from "../../../src/internal/timers.ts"
+import { defaultsOf } from "../../../src/internal/options/optionSchema.ts"
+import { Timers } from "../../../src/internal/time/timers.ts"
 import type { MemberChange, Timer } from "../../../src/node/Protocol.ts"
 import { CollectionHandle } from "../../../src/replication/internal/collection/collectionHandle.ts"
 import { makeProtocol, type ReplicaMachine } from "../../../src/replication/internal/machine.ts"

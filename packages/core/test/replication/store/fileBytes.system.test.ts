@@ -4,7 +4,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, FileSystem, Schedule } from "effect"
 import { encode as hex } from "effect/encoding/Hex"
-import { storeVersion } from "../../../src/internal/formatVersion.ts"
+import { storeVersion } from "../../../src/internal/encoding/formatVersion.ts"
 import { assertCommitted, fromHex, readCommitted, versionsToRead } from "../../formats/committed.ts"
 
 const open = (directory: string) =>

@@ -4,7 +4,7 @@ import { assert, describe } from "@effect/vitest"
 import { Array, Effect, Layer, Schema, Stream } from "effect"
 import * as DirectMail from "../../../src/broadcast/DirectMail.ts"
 import { Strategy } from "../../../src/broadcast/Strategy.ts"
-import * as GossipMetrics from "../../../src/internal/metrics.ts"
+import * as GossipMetrics from "../../../src/internal/reporting/metrics.ts"
 import * as Topic from "../../../src/topic/Topic.ts"
 
 class News extends Topic.Service<News>()("News", { payload: Schema.Int }) {}

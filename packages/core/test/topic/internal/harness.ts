@@ -2,7 +2,7 @@
 import { defaults } from "../../../src/broadcast/Broadcast.ts"
 import type * as Wire from "../../../src/broadcast/internal/messages.ts"
 import { uniform } from "../../../src/broadcast/PeerSelection.ts"
-import { Reader, Writer } from "../../../src/internal/bytes.ts"
+import { Reader, Writer } from "../../../src/internal/encoding/bytes.ts"
 import type { Machine, MemberChange } from "../../../src/node/Protocol.ts"
 import { concat, framesOf, splitBatch, writeHeader } from "../../../src/topic/internal/batch.ts"
 import type { Subscription } from "../../../src/topic/internal/environment.ts"

@@ -6,7 +6,7 @@
  */
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Hex from "effect/encoding/Hex"
-import { toUtf8 } from "../../../internal/bytes.ts"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import type { Cipher } from "../../../transport/Cipher.ts"
 import type { Rumor } from "../../Strategy.ts"
 import { maxStreamedSize } from "../messageSizes.ts"

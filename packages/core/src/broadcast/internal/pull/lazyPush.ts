@@ -1,4 +1,4 @@
-import { ln } from "../../../internal/math.ts"
+import { ln } from "../../../internal/numbers/math.ts"
 import type { Peer } from "../../../node/Protocol.ts"
 import type { Host, Rumor } from "../../Strategy.ts"
 import type { Environment } from "../environment.ts"

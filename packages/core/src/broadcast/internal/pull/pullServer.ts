@@ -10,7 +10,7 @@
  * ```
  */
 import type { Address } from "../../../Address.ts"
-import { IdSet } from "../../../internal/idMap.ts"
+import { IdSet } from "../../../internal/collections/idMap.ts"
 import { chunkSize } from "../../../node/Protocol.ts"
 import type { Environment } from "../environment.ts"
 import { idsOf, maxPulledRumors, type Message } from "../messages.ts"

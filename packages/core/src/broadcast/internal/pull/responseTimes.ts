@@ -1,5 +1,5 @@
 import type { Address } from "../../../Address.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 
 /** Maximum number of peers whose response times are kept. */
 const maxPeers = 1024

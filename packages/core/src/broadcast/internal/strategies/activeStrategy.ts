@@ -1,5 +1,5 @@
 import type { Address } from "../../../Address.ts"
-import { codecOf } from "../../../internal/codec.ts"
+import { codecOf } from "../../../internal/encoding/messageCodec.ts"
 import type { LiveMembers, Peer, RandomSource } from "../../../node/Protocol.ts"
 import type { Selector } from "../../PeerSelection.ts"
 import type { Host, PushOptions, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"

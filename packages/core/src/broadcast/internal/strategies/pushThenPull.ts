@@ -18,8 +18,8 @@
  * node knows when the push phase ends.
  */
 import type { Address } from "../../../Address.ts"
-import { IdMap, IdSet } from "../../../internal/idMap.ts"
-import { ln } from "../../../internal/math.ts"
+import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
+import { ln } from "../../../internal/numbers/math.ts"
 import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
 import { packIds, unpackIds } from "../messages.ts"
 import { lazyPushes } from "../pull/lazyPush.ts"

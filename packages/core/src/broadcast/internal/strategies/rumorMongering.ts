@@ -21,8 +21,8 @@
  * After a refusal, the node can try other peers in the same round, which the paper calls _hunting_.
  */
 import type { Address } from "../../../Address.ts"
-import { IdMap, IdSet } from "../../../internal/idMap.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
 import { packIds, unpackIds } from "../messages.ts"
 import { pullQuota } from "../pull/quota.ts"

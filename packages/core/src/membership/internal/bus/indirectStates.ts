@@ -6,7 +6,7 @@
  * own pong. If that pong does not arrive, this node fetches the reporter's member table instead.
  */
 import type { Address } from "../../../Address.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
 import type { Section } from "./messages.ts"

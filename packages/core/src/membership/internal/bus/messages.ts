@@ -6,7 +6,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
-import { ClockOnRefusal, Incarnation, NodeId, Uint32 } from "../../../internal/fields.ts"
+import { ClockOnRefusal, Incarnation, NodeId, Uint32 } from "../../../internal/encoding/messageFields.ts"
 import { admissionMessages } from "../joining/admissionMessages.ts"
 import { Alive, Dead, Left, maxMemberUpdates, MemberUpdate } from "../messages.ts"
 

@@ -6,9 +6,9 @@
  * the replacement of one dead member. For example, if `web-1` crashes and `web-7` joins, the problem about `web-1`
  * ends.
  */
-import { describeAbsence, maxSuspicion } from "../../../internal/absence.ts"
-import { shorten } from "../../../internal/binary.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { shorten } from "../../../internal/encoding/valueCodec.ts"
+import { describeAbsence, maxSuspicion } from "../../../internal/reporting/absenceProblems.ts"
 import type { LocalNode } from "../../../node/LocalNode.ts"
 import type { Part } from "../../../node/Status.ts"
 import { isLive, type Member } from "../table/member.ts"

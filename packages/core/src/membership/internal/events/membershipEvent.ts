@@ -5,7 +5,7 @@
  */
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
-import { NodeId } from "../../../internal/fields.ts"
+import { NodeId } from "../../../internal/encoding/messageFields.ts"
 import { Member } from "../table/member.ts"
 
 const event = <const Tag extends string>(tag: Tag) => Schema.TaggedStruct(tag, { member: Member })

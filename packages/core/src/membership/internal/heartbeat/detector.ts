@@ -18,7 +18,7 @@
  * reaches `phiThreshold`, which means that its heartbeat has not changed for an unusually long time.
  */
 import type { Address } from "../../../Address.ts"
-import { fnv1a, mix } from "../../../internal/hash.ts"
+import { fnv1a, mix } from "../../../internal/numbers/hash.ts"
 import type { DirectoryProtocol } from "../../../node/directory.ts"
 import * as MembershipMetrics from "../../metrics.ts"
 import type { MembershipMachine, NodeOptions } from "../baseMachine.ts"

@@ -13,7 +13,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { Uint32 } from "../../../internal/fields.ts"
+import { Uint32 } from "../../../internal/encoding/messageFields.ts"
 import { admissionMessages } from "../joining/admissionMessages.ts"
 import { gossipMessages } from "../messages.ts"
 

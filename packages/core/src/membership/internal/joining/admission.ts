@@ -15,9 +15,9 @@
  * `verifier.ts` sends the questions and the probes.
  */
 import { type Address, parts } from "../../../Address.ts"
-import { codecOf } from "../../../internal/codec.ts"
-import { RateLimit } from "../../../internal/rateLimit.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { codecOf } from "../../../internal/encoding/messageCodec.ts"
+import { RateLimit } from "../../../internal/time/rateLimit.ts"
 import type { MembershipState, Source } from "../membershipState.ts"
 import { MemberUpdate } from "../messages.ts"
 import type { Member } from "../table/member.ts"

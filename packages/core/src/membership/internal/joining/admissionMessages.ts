@@ -5,7 +5,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { Uint32 } from "../../../internal/fields.ts"
+import { Uint32 } from "../../../internal/encoding/messageFields.ts"
 
 /** Maximum number of members in one {@link VerifyRequest}. */
 export const maxVerified = 30

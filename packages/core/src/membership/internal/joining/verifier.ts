@@ -15,8 +15,8 @@
  */
 import { sha256 } from "@noble/hashes/sha2.js"
 import type { Address } from "../../../Address.ts"
-import { toUtf8 } from "../../../internal/bytes.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import type { Timer } from "../../../node/Protocol.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Member } from "../table/member.ts"

@@ -21,7 +21,7 @@
  *   an update was probably lost, and the node syncs with the sender.
  */
 import type { Address } from "../../../Address.ts"
-import { ceilLog } from "../../../internal/math.ts"
+import { ceilLog } from "../../../internal/numbers/math.ts"
 import * as MembershipMetrics from "../../metrics.ts"
 import type { BaseMachine } from "../baseMachine.ts"
 import type { Admission } from "../joining/admission.ts"

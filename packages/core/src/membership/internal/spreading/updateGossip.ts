@@ -3,8 +3,8 @@
  * that it sends for other reasons.
  */
 import type { Address } from "../../../Address.ts"
-import { codecOf } from "../../../internal/codec.ts"
-import { ceilLog } from "../../../internal/math.ts"
+import { codecOf } from "../../../internal/encoding/messageCodec.ts"
+import { ceilLog } from "../../../internal/numbers/math.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { MemberUpdate } from "../messages.ts"
 import type { Entry } from "../table/memberTable.ts"

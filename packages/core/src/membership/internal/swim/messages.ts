@@ -2,7 +2,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
-import { NodeId, Uint32 } from "../../../internal/fields.ts"
+import { NodeId, Uint32 } from "../../../internal/encoding/messageFields.ts"
 import { admissionMessages } from "../joining/admissionMessages.ts"
 import { gossipMessages, TableHash } from "../messages.ts"
 

@@ -5,7 +5,7 @@
  */
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
-import { Incarnation, Metadata, NodeId, Zone } from "../../../internal/fields.ts"
+import { Incarnation, Metadata, NodeId, Zone } from "../../../internal/encoding/messageFields.ts"
 
 /**
  * The status of a member:

@@ -16,7 +16,7 @@
  * is normally the newer process.
  */
 import type { Address } from "../../../Address.ts"
-import { fnv1a, fnv1aBytes, mix } from "../../../internal/hash.ts"
+import { fnv1a, fnv1aBytes, mix } from "../../../internal/numbers/hash.ts"
 import { bucketsSize, type MemberUpdate } from "../messages.ts"
 import type { Member } from "./member.ts"
 import { fromUpdate, isGone, type MemberState, merge, type Profile } from "./memberUpdate.ts"

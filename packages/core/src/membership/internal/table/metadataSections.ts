@@ -4,8 +4,8 @@
  * Other members store and forward the metadata as bytes, and need not know the sections.
  */
 import * as Schema from "effect/Schema"
-import { attempt, fromUtf8, toUtf8, Writer } from "../../../internal/bytes.ts"
-import { Zone } from "../../../internal/fields.ts"
+import { attempt, fromUtf8, toUtf8, Writer } from "../../../internal/encoding/bytes.ts"
+import { Zone } from "../../../internal/encoding/messageFields.ts"
 
 /** The content of each section, by the id of the section. */
 export type Sections = ReadonlyMap<string, Uint8Array>

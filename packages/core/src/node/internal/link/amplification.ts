@@ -38,8 +38,8 @@
  * forged. But a one-way message to an unknown peer always needs credit, and only datagrams give credit.
  */
 import type { Address } from "../../../Address.ts"
-import { RateLimit } from "../../../internal/rateLimit.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { RateLimit } from "../../../internal/time/rateLimit.ts"
 import { headerSize } from "../frame.ts"
 import type { DatagramOrigin, Origin } from "./answers.ts"
 

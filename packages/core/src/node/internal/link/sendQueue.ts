@@ -1,6 +1,6 @@
 /** Sends the datagrams of a node. During a burst, datagrams wait in a queue. */
 import type { Address } from "../../../Address.ts"
-import { RingBuffer } from "../../../internal/ringBuffer.ts"
+import { RingBuffer } from "../../../internal/collections/ringBuffer.ts"
 import type { Unreachable } from "../../../transport/errors.ts"
 import type { Transport } from "../../../transport/Transport.ts"
 

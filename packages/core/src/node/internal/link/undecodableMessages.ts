@@ -7,7 +7,7 @@
  * delay, `Diagnosis.gracePeriod`, does not fit here, because it starts counting again after a pause of 15 s. It would
  * miss a member that sends only one such message in each periodic exchange of member tables.
  */
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 import type { Warn } from "../../Status.ts"
 
 /**

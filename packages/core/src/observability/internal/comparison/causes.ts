@@ -5,7 +5,7 @@
  * One fault usually causes many reports. For example, a node with a wrong key also reports that it has not joined. This
  * module drops such symptoms, and merges equal reports, so that each cause appears once.
  */
-import { describeAbsence, isAbsence } from "../../../internal/absence.ts"
+import { describeAbsence, isAbsence } from "../../../internal/reporting/absenceProblems.ts"
 import type { Problem } from "../../../node/Status.ts"
 import { blame, type Documents, groupBy, isAboutLink, isAboutPath, list } from "./nodes.ts"
 

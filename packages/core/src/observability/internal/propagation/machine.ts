@@ -13,8 +13,8 @@
  * If a member does not reply, another member relays the query and the reply. `measurement.ts` sends the queries, and
  * `arrival.ts` calculates the times. Without an `interval`, the protocol sets no timer between two measurements.
  */
-import { randomUint32 } from "../../../internal/hash.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { randomUint32 } from "../../../internal/numbers/hash.ts"
 import type { Machine, MemberChange, Peer, Protocol, ProtocolContext, Sender } from "../../../node/Protocol.ts"
 import { Measurement, timeLimit, type Times } from "./measurement.ts"
 import { type CanaryQuery, type CanaryReply, Message, packCanary, unpackCanary } from "./messages.ts"

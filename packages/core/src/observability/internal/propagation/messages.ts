@@ -4,8 +4,8 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { attempt, Writer } from "../../../internal/bytes.ts"
-import { NodeId, Uint32 } from "../../../internal/fields.ts"
+import { attempt, Writer } from "../../../internal/encoding/bytes.ts"
+import { NodeId, Uint32 } from "../../../internal/encoding/messageFields.ts"
 
 /** The topic of the rumors that carry canaries. */
 export const canaryTopic = "@canary"

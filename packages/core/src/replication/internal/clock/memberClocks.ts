@@ -29,7 +29,7 @@
  *
  * This module stores each clock as an offset from this node's monotonic clock, in milliseconds.
  */
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 import type { Members } from "../members.ts"
 
 /** Maximum number of members whose clocks are kept. */

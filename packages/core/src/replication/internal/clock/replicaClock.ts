@@ -2,7 +2,7 @@
  * The hybrid logical clock of a node's replicas. The clock follows this node's wall clock, or the median of the
  * members' clocks if those show that the wall clock is wrong (`memberClocks.ts`).
  */
-import { ahead, maxCounter, next } from "../../../internal/hybridLogicalClock.ts"
+import { ahead, maxCounter, next } from "../../../internal/time/hybridLogicalClock.ts"
 import type { ProtocolContext } from "../../../node/Protocol.ts"
 import type { Members } from "../members.ts"
 import type { Message } from "../messages.ts"

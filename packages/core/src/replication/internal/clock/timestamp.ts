@@ -1,5 +1,5 @@
 /** Operations on the times of a hybrid logical clock. */
-import { maxMillis, type Time } from "../../../internal/hybridLogicalClock.ts"
+import { maxMillis, type Time } from "../../../internal/time/hybridLogicalClock.ts"
 
 export type { Time }
 

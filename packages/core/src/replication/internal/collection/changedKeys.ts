@@ -2,8 +2,8 @@
  * A buffer of changed keys for a subscriber. The subscriber reads the current entry when it takes a key, so the buffer
  * contains each key only once. If the subscriber is too slow, it must start again with all current entries.
  */
-import { toText } from "../../../internal/bytes.ts"
-import { batchSize, type Buffer } from "../../../internal/subscription.ts"
+import { batchSize, type Buffer } from "../../../internal/application/subscription.ts"
+import { toText } from "../../../internal/encoding/bytes.ts"
 
 /** `Lagged` tells the subscriber to forget all earlier events. Events for all current keys follow. */
 export type KeyEvent = { readonly _tag: "Changed"; readonly key: Uint8Array } | { readonly _tag: "Lagged" }

@@ -7,7 +7,7 @@
  * the changes of a step at its end.
  */
 import * as Schema from "effect/Schema"
-import { mix } from "../../../internal/hash.ts"
+import { mix } from "../../../internal/numbers/hash.ts"
 import { maxEntrySize } from "../../../reconciliation/entryPacker.ts"
 import { envelopeSize } from "../antiEntropy/session.ts"
 import type { ReplicaContext } from "../context.ts"

@@ -10,10 +10,10 @@
  * - `MapState` (`mapState.ts`): the later of two writes to a key wins.
  * - `CrdtState` (`crdtState.ts`): the two states of a key are merged.
  */
-import { toUtf8 } from "../../../internal/bytes.ts"
-import { fnv1a } from "../../../internal/hash.ts"
-import { next } from "../../../internal/hybridLogicalClock.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
+import { fnv1a } from "../../../internal/numbers/hash.ts"
+import { next } from "../../../internal/time/hybridLogicalClock.ts"
 import { Lag } from "../antiEntropy/lag.ts"
 import { atMillis, earlier, isAfter, isZero, later, type Time, zero } from "../clock/timestamp.ts"
 import type { ReplicaContext } from "../context.ts"

@@ -17,7 +17,7 @@
  *
  * Flags: 0 for a tombstone, 1 for a value, 3 for a value with a time to live, and 4 for an expired value.
  */
-import { attempt, Malformed, numberSize, Reader, sizeOf, Writer } from "../../../internal/bytes.ts"
+import { attempt, Malformed, numberSize, Reader, sizeOf, Writer } from "../../../internal/encoding/bytes.ts"
 import type { Time } from "../clock/timestamp.ts"
 import {
   type Dot,

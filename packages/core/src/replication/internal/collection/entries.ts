@@ -4,10 +4,10 @@
  * The module also maintains the index that reconciliation uses to compare two copies. The index has one *item* for each
  * entry. An item is a hash that identifies the key and its current version.
  */
-import { fromText, toText, Writer } from "../../../internal/bytes.ts"
-import { fnv1a, fnv1aBytes, mix, randomUint32 } from "../../../internal/hash.ts"
-import { keyOf } from "../../../internal/idMap.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { keyOf } from "../../../internal/collections/idMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { fromText, toText, Writer } from "../../../internal/encoding/bytes.ts"
+import { fnv1a, fnv1aBytes, mix, randomUint32 } from "../../../internal/numbers/hash.ts"
 import type { RandomSource } from "../../../node/Protocol.ts"
 import { ItemIndex } from "../../../reconciliation/itemIndex.ts"
 import { hash, type HashKey } from "../../../reconciliation/items.ts"

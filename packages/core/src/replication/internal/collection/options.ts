@@ -1,7 +1,7 @@
 /** The options in the definition of a map or a CRDT. */
 import * as Schema from "effect/Schema"
 import { maxStateSize } from "../../../crdt/Crdt.ts"
-import { duration, integer, withDefault } from "../../../internal/optionSchema.ts"
+import { duration, integer, withDefault } from "../../../internal/options/optionSchema.ts"
 import { defaultLimits } from "../model.ts"
 
 const kibibyte = 1024

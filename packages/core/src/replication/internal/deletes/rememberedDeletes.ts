@@ -3,9 +3,9 @@
  * earlier write to a deleted key. Unlike tombstones, they do not count towards the limits of the map, and peers do not
  * compare them. A durable collection stores them.
  */
-import { fromText } from "../../../internal/bytes.ts"
-import { compareTimes } from "../../../internal/hybridLogicalClock.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { fromText } from "../../../internal/encoding/bytes.ts"
+import { compareTimes } from "../../../internal/time/hybridLogicalClock.ts"
 import type { VersionedValue } from "../collection/encoding.ts"
 import type { Persistence } from "../store/persistence.ts"
 import type { Dot, ReplicaId } from "../versions/versionVector.ts"

@@ -11,8 +11,8 @@
  * live member can be broken, so the node also sends its repeated requests through two other members. The protocol sends
  * no messages while no node waits. `awaitedWrites.ts` tracks the answers.
  */
-import { attempt } from "../../../internal/bytes.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import { attempt } from "../../../internal/encoding/bytes.ts"
 import { type Time, timeOf, zero } from "../clock/timestamp.ts"
 import type { CollectionState } from "../collection/collectionState.ts"
 import { packTime, unpackTime } from "../collection/encoding.ts"

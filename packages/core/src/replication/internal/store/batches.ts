@@ -10,7 +10,7 @@
  * second the keys to remove. The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may
  * describe entries that were lost when the store was damaged.
  */
-import { fromText, Malformed, numberSize, Reader, sizeOf, toText, Writer } from "../../../internal/bytes.ts"
+import { fromText, Malformed, numberSize, Reader, sizeOf, toText, Writer } from "../../../internal/encoding/bytes.ts"
 
 /** Changes that are committed together. */
 export interface Batch {

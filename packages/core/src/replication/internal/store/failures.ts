@@ -1,5 +1,5 @@
 /** Recognizes common reasons why a store has failed. */
-import { causesOf } from "../../../internal/causes.ts"
+import { causesOf } from "../../../internal/errors/describeCause.ts"
 
 const fullCodes: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "SQLITE_FULL"])
 

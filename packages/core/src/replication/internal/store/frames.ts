@@ -12,7 +12,7 @@
  * incomplete or changed frames, and to find the intact frames after them. `collection` is the checksum of the
  * collection's name, so that a frame from another collection is rejected.
  */
-import { isReadable, storeVersion } from "../../../internal/formatVersion.ts"
+import { isReadable, storeVersion } from "../../../internal/encoding/formatVersion.ts"
 
 // -----------------------------------------------------------------------------
 // checksum

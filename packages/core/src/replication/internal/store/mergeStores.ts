@@ -4,7 +4,7 @@
  */
 import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
-import { fromText, toText } from "../../../internal/bytes.ts"
+import { fromText, toText } from "../../../internal/encoding/bytes.ts"
 import type { CollectionStore, Recovered } from "../../ReplicaStore.ts"
 import { zero } from "../clock/timestamp.ts"
 import { type Metadata, unpackMetadata } from "../collection/encoding.ts"

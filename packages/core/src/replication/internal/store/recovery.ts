@@ -11,8 +11,8 @@
  * one commit, also called a *batch*. The last frame of a log file is the *end marker*, which proves that nothing was
  * cut off. A log in a `KeyValueStore` holds only one commit, and has no end marker.
  */
-import { Malformed } from "../../../internal/bytes.ts"
-import { isReadable, storeVersion } from "../../../internal/formatVersion.ts"
+import { Malformed } from "../../../internal/encoding/bytes.ts"
+import { isReadable, storeVersion } from "../../../internal/encoding/formatVersion.ts"
 import { Contents, decode } from "./batches.ts"
 import { type Frame, headerSize, Kind, parse, type Parsed, versionOf } from "./frames.ts"
 

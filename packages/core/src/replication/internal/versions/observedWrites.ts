@@ -15,7 +15,7 @@
  * The node sends the vector `committed` to other nodes. With a durable store, this vector includes only writes that are
  * stored, so that it is still true after a crash.
  */
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 import { earlier, isAfter, later, type Time, timeOf, zero } from "../clock/timestamp.ts"
 import type { Members } from "../members.ts"
 import { type Dot, type ReplicaId, VersionVector } from "./versionVector.ts"

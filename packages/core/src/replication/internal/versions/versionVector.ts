@@ -19,10 +19,10 @@ import {
   sizeOf,
   toUtf8,
   Writer
-} from "../../../internal/bytes.ts"
-import { maxNodeIdSize } from "../../../internal/fields.ts"
-import { fnv1a, mix } from "../../../internal/hash.ts"
-import { compareTimes } from "../../../internal/hybridLogicalClock.ts"
+} from "../../../internal/encoding/bytes.ts"
+import { maxNodeIdSize } from "../../../internal/encoding/messageFields.ts"
+import { fnv1a, mix } from "../../../internal/numbers/hash.ts"
+import { compareTimes } from "../../../internal/time/hybridLogicalClock.ts"
 import { earlier, isAfter, isZero, never, type Time, timeOf, zero } from "../clock/timestamp.ts"
 
 /** Maximum number of replicas in a vector. */

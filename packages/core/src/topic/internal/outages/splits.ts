@@ -24,7 +24,7 @@
  * last one (see `onReturn` and `onNewMember`).
  */
 import { maxCatchUpTime } from "../../../broadcast/upperLayer.ts"
-import { RecentMap } from "../../../internal/recentMap.ts"
+import { RecentMap } from "../../../internal/collections/recentMap.ts"
 
 /** Maximum number of unreachable members that the node remembers. */
 const maxLosses = 256

@@ -4,8 +4,8 @@
  */
 import * as Effect from "effect/Effect"
 import type { Rumor } from "../../../broadcast/Strategy.ts"
-import { RingBuffer } from "../../../internal/ringBuffer.ts"
-import { batchSize, type Buffer } from "../../../internal/subscription.ts"
+import { batchSize, type Buffer } from "../../../internal/application/subscription.ts"
+import { RingBuffer } from "../../../internal/collections/ringBuffer.ts"
 import type { Run } from "../batch.ts"
 import type * as Element from "./element.ts"
 

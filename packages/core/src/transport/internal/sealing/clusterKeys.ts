@@ -11,9 +11,9 @@ import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import { addUntilClosed } from "../../../internal/addUntilClosed.ts"
-import { toUtf8 } from "../../../internal/bytes.ts"
-import { InvalidOption } from "../../../internal/errors.ts"
+import { addUntilClosed } from "../../../internal/collections/addUntilClosed.ts"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
+import { InvalidOption } from "../../../internal/errors/gossipError.ts"
 
 export const keySize = 32
 

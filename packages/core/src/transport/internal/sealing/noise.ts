@@ -11,7 +11,7 @@
 import { hkdf } from "@noble/hashes/hkdf.js"
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Bytes from "effect/Bytes"
-import { toUtf8 } from "../../../internal/bytes.ts"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import type { Cipher, Keyed, KeyPair } from "../../Cipher.ts"
 
 /** Noise uses this name as the first handshake hash. It has exactly 32 bytes, so it needs no padding. */

@@ -5,7 +5,7 @@
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
-import { ByteQueue } from "../../../internal/byteQueue.ts"
+import { ByteQueue } from "../../../internal/collections/byteQueue.ts"
 import type { Connection } from "../../Transport.ts"
 
 export interface OpenConnection extends Pick<Connection, "certifies"> {

@@ -8,7 +8,7 @@
  * See "Records" and "Key proofs" in `packages/core/spec/protocol.md`.
  */
 import { timingSafeEqual } from "effect/crypto/Mac"
-import { ByteQueue } from "../../../internal/byteQueue.ts"
+import { ByteQueue } from "../../../internal/collections/byteQueue.ts"
 import { tagSize } from "../../Cipher.ts"
 import { derive, type Key, keySize, maxKeys } from "./clusterKeys.ts"
 import type { Established, Role } from "./noise.ts"

@@ -19,16 +19,16 @@ import { constTrue } from "effect/Function"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import type { Address } from "../../../Address.ts"
-import { toUtf8 } from "../../../internal/bytes.ts"
-import { magic } from "../../../internal/formatVersion.ts"
-import { HandshakeLimit } from "../../../internal/handshakeLimit.ts"
+import { HandshakeLimit } from "../../../internal/connections/handshakeLimit.ts"
 import {
   packRefusal,
   sealedMagic as marker,
   sealedVersion as version,
   type SealRefusal,
   unpackRefusal
-} from "../../../internal/sealRefusal.ts"
+} from "../../../internal/connections/sealRefusal.ts"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
+import { magic } from "../../../internal/encoding/formatVersion.ts"
 import { tagSize } from "../../Cipher.ts"
 import { NotAuthenticated, Refused, TransportError } from "../../errors.ts"
 import type { Connection, Handler, Transport } from "../../Transport.ts"

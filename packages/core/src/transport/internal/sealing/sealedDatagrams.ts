@@ -17,7 +17,7 @@
  */
 import * as Effect from "effect/Effect"
 import type { Address } from "../../../Address.ts"
-import { magic } from "../../../internal/formatVersion.ts"
+import { magic } from "../../../internal/encoding/formatVersion.ts"
 import { TooLarge } from "../../errors.ts"
 import type { DatagramReceiver, Transport } from "../../Transport.ts"
 import { describeKey, keyIdSize } from "./clusterKeys.ts"

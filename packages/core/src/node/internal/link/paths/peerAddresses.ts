@@ -40,7 +40,7 @@
  * datagram in the name of the peer. Only a cluster key does.
  */
 import type { Address } from "../../../../Address.ts"
-import { RecentMap } from "../../../../internal/recentMap.ts"
+import { RecentMap } from "../../../../internal/collections/recentMap.ts"
 
 /** While the table has this many records, it records no further peer as `Direct`. */
 const maxRecords = 16_384

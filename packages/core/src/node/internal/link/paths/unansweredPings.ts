@@ -6,7 +6,7 @@
  * peer that is merely slow has answered the datagram by then.
  */
 import type { Address } from "../../../../Address.ts"
-import { RecentMap } from "../../../../internal/recentMap.ts"
+import { RecentMap } from "../../../../internal/collections/recentMap.ts"
 import type { ReadonlyPeerAddresses } from "./peerAddresses.ts"
 import type { Size } from "./probes.ts"
 

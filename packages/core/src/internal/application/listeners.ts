@@ -1,0 +1,198 @@
+/**
+ * Implements `listen` for topics, maps, CRDTs, presence and the membership, and `Gossip.listen` for all other streams.
+ *
+ * A _listener_ is a background fiber that calls a handler for each element of a stream. With `Stream.runForEach` in a
+ * forked fiber, the first failure of the handler would end the fiber, and nobody would notice. A listener logs the
+ * failure instead, and continues with the next element.
+ */
+import * as Cause from "effect/Cause"
+import * as Clock from "effect/Clock"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import { constVoid } from "effect/Function"
+import * as Predicate from "effect/Predicate"
+import * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import { logFailure } from "../errors/logFailure.ts"
+import { ReportDefect } from "../errors/reportDefect.ts"
+import { monotonicMillis } from "../time/monotonicTime.ts"
+
+/** Length of a window of the log's rate limit, in milliseconds. */
+const windowLength = 60_000
+
+/** Maximum number of log lines in a window. It is more than one, so that one failure does not hide a different one. */
+const linesPerWindow = 10
+
+/**
+ * Returns a function that runs at most 10 logging effects per minute, and skips the others. The next line that is
+ * logged has the annotation `skippedLines`, which says how many lines were skipped.
+ */
+export const makeLogLimit = (): (log: Effect.Effect<void>) => Effect.Effect<void> => {
+  let windowEnd = -Infinity
+  let lines = 0
+  let skipped = 0
+  return (log) =>
+    Clock.clockWith((clock) => {
+      const now = monotonicMillis(clock)
+      if (now >= windowEnd) {
+        windowEnd = now + windowLength
+        lines = 0
+      }
+      if (lines === linesPerWindow) {
+        skipped++
+        return Effect.void
+      }
+      lines++
+      const skippedLines = skipped
+      skipped = 0
+      return skippedLines === 0 ? log : Effect.annotateLogs(log, { skippedLines })
+    })
+}
+
+/**
+ * Turns the result of a handler into a defect, unless that result is an Effect. In code without a type check, a handler
+ * may return nothing or a promise. Effect would then end the fiber without running its error handlers, so the listener
+ * would stop without a log line.
+ */
+export const expectEffect = <A, E, R>(result: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> => {
+  if (Effect.isEffect(result)) return result
+  const found = Predicate.isPromiseLike(result) ? "a promise" : String(result)
+  const text = `a handler must return an Effect, but it has returned ${found}. ` +
+    "Wrap its code in `Effect.sync` or `Effect.promise`"
+  return Effect.die(new TypeError(text))
+}
+
+/** The state of one listener. */
+interface Listener {
+  /** Whether the listener is working through a batch of elements, and not waiting for the next batch. */
+  isHandling: boolean
+  isClosed: boolean
+}
+
+/** The listener whose handler or stream runs in this fiber, or has forked this fiber. */
+const CurrentListener = Context.Reference<Listener | undefined>(
+  "@effect-gossip/core/internal/application/listeners/CurrentListener",
+  { defaultValue: () => undefined }
+)
+
+/** Starts the listeners of one service. They share a rate limit for their log lines. */
+export class Listeners {
+  readonly #annotations: Record<string, unknown>
+  readonly #source: string
+  readonly #reportDefect: ReportDefect
+  readonly #limit = makeLogLimit()
+
+  /**
+   * @param node the name of the node, if it is known
+   * @param source names the service in log lines, such as "map app/Flags"
+   */
+  static make(node: string | undefined, source: string): Effect.Effect<Listeners> {
+    return Effect.map(ReportDefect, (reportDefect) => new Listeners(node, source, reportDefect))
+  }
+
+  private constructor(node: string | undefined, source: string, reportDefect: ReportDefect) {
+    this.#reportDefect = reportDefect
+    this.#annotations = node === undefined ? {} : { node }
+    this.#source = source
+  }
+
+  /**
+   * Runs `stream` until the scope closes. The stream starts before this effect returns, but the first call of
+   * `handler` comes later.
+   *
+   * @param describe returns the annotations of the log line for an element whose handler has failed
+   */
+  start<A, E, R, E2, R2>(
+    stream: Stream.Stream<A, E2, R2>,
+    handler: (element: A) => Effect.Effect<unknown, E, R>,
+    describe: (element: A) => Record<string, unknown> = () => ({})
+  ): Effect.Effect<void, never, Scope.Scope | R | R2> {
+    return Effect.suspend(() => {
+      const listener: Listener = { isHandling: false, isClosed: false }
+      const onFailure = (element: A, cause: Cause.Cause<E>) => {
+        this.#reportDefect(`a listener of ${this.#source}`, cause)
+        const text = `a listener of ${this.#source} has failed, and continues with the next event. ` +
+          "Handle the error in the listener"
+        return this.#limit(this.#logError(text, cause, describe(element)))
+      }
+      const fork = consume(listener, stream, handler, onFailure).pipe(
+        Effect.onError((cause) => this.#reportEnd(listener, cause)),
+        Effect.provideService(CurrentListener, listener),
+        Effect.forkDetach({ startImmediately: true })
+      )
+      // Add the finalizer directly, because `Effect.acquireRelease` would run `stop` with the services of the fiber
+      // that calls `start`. If that fiber belongs to another listener, `stop` would see that listener as
+      // `CurrentListener`, whichever fiber closes the scope.
+      const forkInScope = (scope: Scope.Scope) =>
+        Effect.flatMap(fork, (fiber) => Scope.addFinalizer(scope, stop(listener, fiber)))
+      return Effect.uninterruptible(Effect.flatMap(Effect.scope, forkInScope))
+    })
+  }
+
+  /**
+   * Logs why a listener has ended before its scope, for example because the node has stopped after too many defects
+   * (`GaveUp`).
+   */
+  #reportEnd(listener: Listener, cause: Cause.Cause<unknown>): Effect.Effect<void> {
+    if (listener.isClosed && Cause.hasInterruptsOnly(cause)) return Effect.void
+    this.#reportDefect(`a listener of ${this.#source}`, cause)
+    return this.#logError(`a listener of ${this.#source} has ended, and gets no further events`, cause, {})
+  }
+
+  #logError(text: string, cause: Cause.Cause<unknown>, annotations: Record<string, unknown>): Effect.Effect<void> {
+    return Effect.annotateLogs(logFailure(text, cause), { ...this.#annotations, ...annotations })
+  }
+}
+
+/** Calls `handler` for each element, until the stream ends or the listener is closed. */
+const consume = <A, E, R, E2, R2>(
+  listener: Listener,
+  stream: Stream.Stream<A, E2, R2>,
+  handler: (element: A) => Effect.Effect<unknown, E, R>,
+  onFailure: (element: A, cause: Cause.Cause<E>) => Effect.Effect<void>
+): Effect.Effect<void, E2, R | R2> => {
+  const handleBatch = (batch: ReadonlyArray<A>) => {
+    let next = 0
+    // Catch failures around the whole loop, and enter the loop again after a failure. A handler that succeeds then
+    // costs no more than in `Stream.runForEach`.
+    const handleRest: Effect.Effect<void, never, R> = Effect.catchCause(
+      Effect.whileLoop({
+        while: () => next < batch.length && !listener.isClosed,
+        body: () => expectEffect(handler(batch[next++]!)),
+        step: constVoid
+      }),
+      (cause) => Effect.andThen(onFailure(batch[next - 1]!, cause), handleRest)
+    )
+    listener.isHandling = true
+    return Effect.flatMap(handleRest, () => {
+      listener.isHandling = false
+      return listener.isClosed ? Effect.interrupt : Effect.void
+    })
+  }
+
+  let isFirstBatch = true
+  return Stream.runForEachArray(stream, (batch) => {
+    if (!isFirstBatch) return handleBatch(batch)
+    isFirstBatch = false
+    // The first batch can be ready at once. Yield, so that the handler does not run inside the call of `listen`.
+    return Effect.flatMap(Effect.yieldNow, () => handleBatch(batch))
+  })
+}
+
+/**
+ * Ends a listener, and waits for its fiber.
+ *
+ * The scope can also be closed from inside the listener: by its handler, by its stream, or by a fiber that one of them
+ * has forked. This function must not wait then, because the listener's fiber may in turn wait for the closing fiber.
+ * If a handler is running, it may be the one that closes the scope, so the listener ends only when that handler has
+ * finished.
+ */
+const stop = (listener: Listener, fiber: Fiber.Fiber<unknown, unknown>): Effect.Effect<void> =>
+  Effect.withFiber((closer) => {
+    listener.isClosed = true
+    const isClosedFromInside = closer.getRef(CurrentListener) === listener
+    if (!isClosedFromInside) return Fiber.interrupt(fiber)
+    if (!listener.isHandling) fiber.interruptUnsafe(closer.id)
+    return Effect.void
+  })

@@ -1,0 +1,173 @@
+/**
+ * Streams of events that never slow down the node. Each subscriber has a buffer. If the subscriber is too slow, the
+ * buffer decides which events to drop.
+ */
+import type { NonEmptyReadonlyArray } from "effect/Array"
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import type * as Scheduler from "effect/Scheduler"
+import type * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import { type Ended, fail, type GaveUp, type GossipError } from "../errors/gossipError.ts"
+
+/**
+ * The events queued for one subscriber. There are several kinds of buffers, which drop different events when a
+ * subscriber falls behind.
+ */
+export interface Buffer<A> {
+  readonly size: number
+  readonly add: (event: A) => void
+  /** Removes and returns one or more events. */
+  readonly take: () => ReadonlyArray<A>
+}
+
+/**
+ * Maximum number of events that a subscriber takes from its buffer at a time. The number is small, because the buffer
+ * cannot drop events that were already taken.
+ */
+export const batchSize = 64
+
+class Subscriber<A> {
+  readonly buffer: Buffer<A>
+  readonly #dispatcher: Scheduler.SchedulerDispatcher
+  readonly #hasEnded: () => boolean
+  #resume: ((effect: Effect.Effect<void>) => void) | undefined
+  #isWaking = false
+
+  constructor(buffer: Buffer<A>, dispatcher: Scheduler.SchedulerDispatcher, hasEnded: () => boolean) {
+    this.buffer = buffer
+    this.#hasEnded = hasEnded
+    this.#dispatcher = dispatcher
+  }
+
+  /** Waits until {@link wake} is called. */
+  readonly sleep: Effect.Effect<void> = Effect.callback((resume) => {
+    // Check again before sleeping, because the fiber may have yielded since it found the buffer empty.
+    if (this.buffer.size > 0 || this.#hasEnded()) return resume(Effect.void)
+    this.#resume = resume
+    return Effect.sync(() => {
+      this.#resume = undefined
+    })
+  })
+
+  /** Resumes the subscriber in a separate task, so that application code does not run in the node's call stack. */
+  wake(): void {
+    if (this.#isWaking || this.#resume === undefined) return
+    this.#isWaking = true
+    this.#dispatcher.scheduleTask(() => {
+      this.#isWaking = false
+      const resume = this.#resume
+      this.#resume = undefined
+      resume?.(Effect.void)
+    }, 0)
+  }
+}
+
+/** The subscribers of one source of events. */
+export class Subscriptions<A> {
+  readonly #subscribers = new Set<Subscriber<A>>()
+  #end: Effect.Effect<never, GossipError<GaveUp> | Cause.Done> | undefined
+
+  /** Number of subscribers. */
+  get size(): number {
+    return this.#subscribers.size
+  }
+
+  /** Number of events that wait for the slowest subscriber. */
+  get backlog(): number {
+    return [...this.#subscribers].reduce((most, { buffer }) => Math.max(most, buffer.size), 0)
+  }
+
+  publish(event: A): void {
+    for (const subscriber of this.#subscribers) {
+      subscriber.buffer.add(event)
+      if (subscriber.buffer.size > 0) subscriber.wake()
+    }
+  }
+
+  /**
+   * Ends all streams once they have emitted their buffered events. The streams fail if the reason is `GaveUp`, for
+   * example after too many defects, and otherwise end normally. Only the first call has an effect.
+   */
+  end(reason?: Ended): void {
+    this.#end ??= reason?._tag === "GaveUp" ? fail(reason) : Cause.done()
+    for (const subscriber of this.#subscribers) subscriber.wake()
+  }
+
+  /**
+   * Ends all streams when the scope closes or the node ends. If the node was stopped, the streams end normally. If the
+   * node has failed, the streams fail with the same error.
+   */
+  endWith(failure: Effect.Effect<never, GossipError<Ended>>): Effect.Effect<void, never, Scope.Scope> {
+    return Effect.andThen(
+      Effect.addFinalizer(() => Effect.sync(() => this.end())),
+      Effect.forkScoped(Effect.catch(failure, ({ reason }) => Effect.sync(() => this.end(reason))))
+    )
+  }
+
+  /**
+   * Makes a stream of events. Each run of the stream has a new buffer. `read` converts a batch of events to the values
+   * of the stream.
+   */
+  stream<B, E>(
+    makeBuffer: () => Buffer<A>,
+    read: (events: ReadonlyArray<A>) => Effect.Effect<ReadonlyArray<B>, E>
+  ): Stream.Stream<B, E | GossipError<GaveUp>> {
+    // fill the buffer with the current state and add the subscriber in the same step, so that no event is lost or
+    // repeated
+    const open = Effect.withFiber((fiber) => Effect.succeed(this.open(makeBuffer(), fiber.currentDispatcher, read)))
+    const subscription = Effect.acquireRelease(open, ({ close }) => Effect.sync(close))
+    return Stream.unwrap(Effect.map(subscription, ({ stream }) => stream))
+  }
+
+  /**
+   * Adds a subscriber immediately, and not when its stream starts. All runs of the stream share one buffer, so a run
+   * continues where the previous one has stopped. After `close`, the stream ends.
+   */
+  open<B, E, R>(
+    buffer: Buffer<A>,
+    dispatcher: Scheduler.SchedulerDispatcher,
+    read: (events: ReadonlyArray<A>) => Effect.Effect<ReadonlyArray<B>, E, R>
+  ): { readonly stream: Stream.Stream<B, E | GossipError<GaveUp>, R>; readonly close: () => void } {
+    const ending = () => this.#subscribers.has(subscriber) ? this.#end : Cause.done()
+    const subscriber: Subscriber<A> = new Subscriber(buffer, dispatcher, () => ending() !== undefined)
+    this.#subscribers.add(subscriber)
+    const next: Effect.Effect<NonEmptyReadonlyArray<B>, E | GossipError<GaveUp> | Cause.Done, R> = Effect.suspend(
+      () => {
+        if (buffer.size === 0) return ending() ?? Effect.andThen(subscriber.sleep, next)
+        return Effect.flatMap(
+          read(buffer.take()),
+          (values) => values.length > 0 ? Effect.succeed(values as NonEmptyReadonlyArray<B>) : next
+        )
+      }
+    )
+    const close = (): void => {
+      this.#subscribers.delete(subscriber)
+      subscriber.wake()
+    }
+    return { stream: Stream.fromPull(Effect.succeed(next)), close }
+  }
+}
+
+/** A buffer that keeps only the newest event. */
+export class KeepNewest<A> implements Buffer<A> {
+  #events: ReadonlyArray<A>
+
+  constructor(first: A) {
+    this.#events = [first]
+  }
+
+  get size(): number {
+    return this.#events.length
+  }
+
+  add(event: A): void {
+    this.#events = [event]
+  }
+
+  take(): ReadonlyArray<A> {
+    const taken = this.#events
+    this.#events = []
+    return taken
+  }
+}

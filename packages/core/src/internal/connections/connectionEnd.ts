@@ -1,0 +1,196 @@
+/**
+ * One end of a connection, for transports that have no sockets of their own.
+ *
+ * The two ends use credit-based flow control. An end may send `window` bytes at first, and further bytes only after its
+ * peer has read some. For example, with a window of 100 bytes:
+ *
+ * ```text
+ * writer, with 130 bytes to send        reader
+ *   data, 100 bytes               ->
+ *                                 <-    credit 100, after the application has read them
+ *   data, 30 bytes                ->
+ *   close                         ->
+ * ```
+ */
+import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
+import * as Effect from "effect/Effect"
+import * as Socket from "effect/socket/Socket"
+import { ByteQueue } from "../collections/byteQueue.ts"
+
+/**
+ * The signals that one end of a connection sends to the other end. `data` and `close` must arrive in order.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Wire {
+  /** Transfers bytes, which then belong to the receiver. */
+  data(bytes: Uint8Array): void
+  /** Reports that `count` more bytes were read, so that the other end can send `count` more. */
+  credit(count: number): void
+  /** Ends the connection after all earlier bytes. */
+  close(): void
+  /** Ends the connection immediately. */
+  reset(): void
+}
+
+const normal = 1000
+const abnormal = 1006
+
+const encoder = new TextEncoder()
+
+/**
+ * Offers a `Socket` that follows the rules of `Transport.Connection`. The methods of {@link Wire} receive the signals
+ * of the peer. These methods never resume a waiting fiber synchronously, but schedule it.
+ */
+export class ConnectionEnd implements Wire {
+  /** Carries signals to the peer. Set it before you use `socket`. */
+  peer: Wire | undefined
+  readonly socket: Socket.Socket
+  readonly #window: number
+  readonly #waiting = new Set<() => void>()
+  #changes = 0
+  #unsent = new ByteQueue()
+  #unread: Array<Uint8Array> = []
+  #sent = 0
+  /** The total number of bytes that this end may send, including those that it has already sent. */
+  #credit: number
+  /** The number of received bytes for which the peer has no new credit yet. */
+  #received = 0
+  /** `Closing` means that this end has closed, but still has bytes to send. */
+  #state: "Open" | "Closing" | "Closed" | "Reset" = "Open"
+
+  /** @param window the maximum number of unread bytes. Both ends must use the same value. */
+  constructor(window: number, peer?: Wire) {
+    this.#window = window
+    this.#credit = window
+    this.peer = peer
+    const reader: Socket.Reader = { pull: this.#pull, upgrade: Socket.SocketUpgradeError.unsupported }
+    this.socket = Socket.make({
+      reader: Effect.acquireRelease(Effect.succeed(reader), () => Effect.sync(() => this.end())),
+      writer: Effect.succeed({
+        write: (chunk) => {
+          if (!Socket.isCloseEvent(chunk)) return this.#write([chunk])
+          return Effect.sync(() => chunk.code === normal ? this.end() : this.abort())
+        },
+        writeAll: (chunks) => this.#write(chunks)
+      })
+    })
+  }
+
+  /** Closes this end. The peer still gets all written bytes. */
+  end(): void {
+    if (this.#state !== "Open") return
+    this.#state = "Closing"
+    this.#flush()
+    this.#takeUnread()
+    this.#wake()
+  }
+
+  /** Resets the connection at both ends, unless it has already ended. */
+  abort(): void {
+    if (this.#hasEnded) return
+    this.reset()
+    this.peer?.reset()
+  }
+
+  data(bytes: Uint8Array): void {
+    if (this.#hasEnded || bytes.length === 0) return
+    this.#received += bytes.length
+    if (this.#received > this.#window) return this.abort()
+    this.#unread.push(bytes)
+    // A closing end discards the bytes, but still gives credit for them. Otherwise two closing ends could wait for each
+    // other's credit for ever.
+    if (this.#state === "Closing") this.#takeUnread()
+    this.#wake()
+  }
+
+  credit(count: number): void {
+    this.#credit += count
+    this.#flush()
+    this.#wake()
+  }
+
+  close(): void {
+    this.#finish("Closed")
+  }
+
+  reset(): void {
+    this.#finish("Reset")
+  }
+
+  get #hasEnded(): boolean {
+    return this.#state === "Closed" || this.#state === "Reset"
+  }
+
+  #finish(state: "Closed" | "Reset"): void {
+    if (this.#hasEnded) return
+    this.#state = state
+    this.#unsent = new ByteQueue()
+    if (state === "Reset") this.#unread = []
+    this.#wake()
+  }
+
+  readonly #pull: Socket.Reader["pull"] = Effect.suspend(() => {
+    const chunks = this.#takeUnread()
+    return isArrayNonEmpty(chunks) ? Effect.succeed(chunks) : this.#afterChange(this.#pull)
+  })
+
+  #takeUnread(): Array<Uint8Array> {
+    const chunks = this.#unread.splice(0)
+    const count = this.#received
+    if (count >= this.#window / 4 && !this.#hasEnded) {
+      this.#received = 0
+      this.peer?.credit(count)
+    }
+    return chunks
+  }
+
+  #write(chunks: NonEmptyReadonlyArray<Uint8Array | string>): Effect.Effect<void, Socket.SocketError> {
+    return Effect.suspend(() => {
+      if (this.#state !== "Open") return this.#fail()
+      for (const chunk of chunks) this.#unsent.push(typeof chunk === "string" ? encoder.encode(chunk) : chunk)
+      const total = this.#sent + this.#unsent.size
+      this.#flush()
+      const drained: Effect.Effect<void, Socket.SocketError> = Effect.suspend(() =>
+        this.#sent >= total ? Effect.void : this.#afterChange(drained)
+      )
+      return drained
+    })
+  }
+
+  #flush(): void {
+    const count = Math.min(this.#credit - this.#sent, this.#unsent.size)
+    this.#sent += count
+    if (count > 0) this.peer?.data(this.#unsent.take(count).slice())
+    if (this.#state !== "Closing" || this.#unsent.size > 0) return
+    this.close()
+    this.peer?.close()
+  }
+
+  #fail(): Effect.Effect<never, Socket.SocketError> {
+    const code = this.#state === "Reset" ? abnormal : normal
+    return Effect.fail(new Socket.SocketError({ reason: new Socket.SocketCloseError({ code }) }))
+  }
+
+  /** Runs `next` after the next signal, on the scheduler of the waiting fiber. Fails if this end is not open. */
+  #afterChange<A>(next: Effect.Effect<A, Socket.SocketError>): Effect.Effect<A, Socket.SocketError> {
+    if (this.#state !== "Open") return this.#fail()
+    const seen = this.#changes
+    return Effect.withFiber((fiber) =>
+      Effect.callback<A, Socket.SocketError>((resume) => {
+        // Check for a signal again, because the fiber may have yielded since it read `#changes`.
+        if (this.#changes !== seen) return resume(next)
+        const wake = () => fiber.currentDispatcher.scheduleTask(() => resume(next), 0)
+        this.#waiting.add(wake)
+        return Effect.sync(() => this.#waiting.delete(wake))
+      })
+    )
+  }
+
+  #wake(): void {
+    this.#changes++
+    for (const wake of this.#waiting) wake()
+    this.#waiting.clear()
+  }
+}

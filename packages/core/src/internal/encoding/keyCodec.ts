@@ -1,0 +1,116 @@
+/**
+ * Encodes the keys of maps, CRDTs and presence, and the elements of sets.
+ *
+ * Nodes compare keys by their bytes. But `SchemaBinary` gives different bytes to some keys that a program treats as
+ * equal, so a delete of one would leave the entry of the other. This codec therefore first brings a key into a
+ * *canonical* form: `-0` becomes `0`, and `{ id: 1, tab: undefined }` becomes `{ id: 1 }` if `tab` is optional.
+ */
+import * as Equal from "effect/Equal"
+import { memoize } from "effect/Function"
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import * as SchemaAST from "effect/SchemaAST"
+import { attempt, type Binary, binary } from "./valueCodec.ts"
+
+type Fields = Record<PropertyKey, unknown>
+
+/** Returns whether a key can omit a field, and then reads back without a value for it. A decoding default prevents that. */
+const canOmit = memoize((field: SchemaAST.AST): boolean => {
+  const struct = Schema.Struct({ field: Schema.make<Schema.Codec<unknown, unknown>>(field) })
+  const readBack = Result.flatMap(Schema.encodeUnknownResult(struct)({}), Schema.decodeUnknownResult(struct))
+  return Result.isSuccess(readBack) && readBack.success.field === undefined
+})
+
+const canonicalStruct = ({ propertySignatures }: SchemaAST.Objects, key: Fields): Fields => {
+  let copy: Fields | undefined
+  for (const { name, type } of propertySignatures) {
+    if (!(name in key)) continue
+    const value = canonical(type, key[name])
+    const isOmitted = value === undefined && canOmit(type)
+    if (!isOmitted && Object.is(value, key[name])) continue
+    copy ??= { ...key }
+    if (isOmitted) delete copy[name]
+    else copy[name] = value
+  }
+  return copy ?? key
+}
+
+const canonicalTuple = ({ elements, rest }: SchemaAST.Arrays, key: ReadonlyArray<unknown>): ReadonlyArray<unknown> => {
+  // `rest[0]` is the type of the repeated elements, and further types belong to the last elements of the tuple.
+  const typeAt = (index: number) => elements[index] ?? rest[Math.max(0, rest.length - (key.length - index))]
+  const copy = key.map((element, index) => canonical(typeAt(index), element))
+  while (copy.length > 0 && copy.at(-1) === undefined) {
+    const lastType = elements[copy.length - 1]
+    if (lastType === undefined || !canOmit(lastType)) break
+    copy.pop()
+  }
+  const isSame = copy.length === key.length && copy.every((element, index) => Object.is(element, key[index]))
+  return isSame ? key : copy
+}
+
+const membersOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
+  if (ast._tag === "Suspend") return membersOf(ast.thunk())
+  return ast._tag === "Union" ? ast.types.flatMap(membersOf) : [ast]
+}
+
+/** Returns the required fields or elements that have a fixed value, such as `_tag`. */
+const tagsOf = memoize((ast: SchemaAST.Objects | SchemaAST.Arrays) => {
+  const parts = ast._tag === "Objects" ? ast.propertySignatures : ast.elements.map((type, name) => ({ name, type }))
+  return parts.flatMap(({ name, type }) =>
+    type._tag === "Literal" && !SchemaAST.isOptional(type) ? [{ name, value: type.literal }] : []
+  )
+})
+
+/** Returns the struct or tuple of a union whose tags a key has. A member without tags gets the remaining keys. */
+const memberFor = (union: SchemaAST.Union, key: object): SchemaAST.AST | undefined => {
+  const members = membersOf(union)
+  const sameShape = Array.isArray(key) ? members.filter(SchemaAST.isArrays) : members.filter(SchemaAST.isObjects)
+  const matching = sameShape.filter((member) =>
+    tagsOf(member).every(({ name, value }) => (key as Fields)[name] === value)
+  )
+  return matching.find((member) => tagsOf(member).length > 0) ?? matching[0]
+}
+
+/** Returns the canonical form of a key. That is the same object if the key is canonical already. */
+const canonical = (ast: SchemaAST.AST | undefined, key: unknown): unknown => {
+  if (key === 0) return 0
+  if (typeof key !== "object" || key === null) return key
+  switch (ast?._tag) {
+    case "Objects":
+      return canonicalStruct(ast, key as Fields)
+    case "Arrays":
+      return Array.isArray(key) ? canonicalTuple(ast, key) : key
+    case "Union":
+      return canonical(memberFor(ast, key), key)
+    case "Suspend":
+      return canonical(ast.thunk(), key)
+    default:
+      return key
+  }
+}
+
+/** Like {@link binary}, but encodes the canonical form of each key. */
+export const binaryKeys = <K>(
+  schema: Schema.Codec<K, unknown, never, never>,
+  options?: SchemaAST.ParseOptions
+): Binary<K> => {
+  const codec = binary(schema, options)
+  if (schema.ast._tag === "String") return codec
+
+  const readBack = (key: K) =>
+    Result.map(Result.flatMap(codec.encodeView(key), codec.decode), (decoded) => canonical(schema.ast, decoded))
+
+  /**
+   * Returns the form of a key to encode. A transformation or a check of the schema can tell the two forms apart, for
+   * example by filling in a missing field. The key then stays as it is, so that it reads back as it was written.
+   */
+  const formOf = (key: K): K => {
+    const changed = canonical(schema.ast, key) as K
+    if (Object.is(changed, key)) return key
+    const written = readBack(key)
+    return Result.isFailure(written) || Equal.equals(written, readBack(changed)) ? changed : key
+  }
+
+  const canonically = (encode: Binary<K>["encode"]) => (key: K) => attempt(() => encode(formOf(key)))
+  return { decode: codec.decode, encode: canonically(codec.encode), encodeView: canonically(codec.encodeView) }
+}

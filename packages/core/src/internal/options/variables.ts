@@ -1,0 +1,160 @@
+/**
+ * Reads `GOSSIP_*` environment variables. All packages use this module, so they follow the same rules:
+ *
+ * - Trailing line breaks are removed, because a value often comes from a file.
+ * - An empty variable counts as unset. An empty secret is an error.
+ * - The variables that Kubernetes sets for a `Service` are ignored, such as `GOSSIP_PORT=tcp://10.0.0.1:7946`.
+ * - An error names the variable, and shows its value unless it is secret.
+ *
+ * The module looks for a variable in the current `ConfigProvider` first, and then in the environment. So a cluster key
+ * in the environment is still found if the application has installed its own provider.
+ */
+import * as Config from "effect/Config"
+import * as ConfigProvider from "effect/ConfigProvider"
+import * as Effect from "effect/Effect"
+import * as Predicate from "effect/Predicate"
+import * as Record from "effect/Record"
+import * as Redacted from "effect/Redacted"
+import type * as Schema from "effect/Schema"
+import * as String from "effect/String"
+import { shorten } from "../encoding/valueCodec.ts"
+import { fail, GossipError, InvalidOption } from "../errors/gossipError.ts"
+import { describeValue } from "./hideSecrets.ts"
+import { describeIssue, toConfig } from "./optionSchema.ts"
+
+const prefix = "GOSSIP"
+
+/**
+ * Returns whether a value is a URL such as `tcp://10.0.0.1:7946`. Kubernetes sets `<SERVICE>_PORT` to such a URL. The
+ * name of that variable can equal one of ours, such as `GOSSIP_HTTP_PORT`, so only the value tells them apart.
+ */
+const isServiceUrl = (value: string | undefined): boolean => /^(tcp|udp|sctp):\/\/\S+:\d+$/.test(value ?? "")
+
+/** Matches the names of the other variables that Kubernetes sets for a `Service`, such as `GOSSIP_SERVICE_HOST`. */
+const serviceLink = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)$/
+
+/**
+ * Returns the name of an option's variable, for example `GOSSIP_LEAVE_TIMEOUT` for `leaveTimeout`. `group` is the name
+ * of the enclosing option.
+ */
+export const nameOf = (option: string, group?: string): string =>
+  [prefix, group, String.camelToSnake(option)].filter(Predicate.isNotUndefined).join("_").toUpperCase()
+
+/** Removes trailing line breaks, empty values and the URLs of Kubernetes services from a provider. */
+const clean = (provider: ConfigProvider.ConfigProvider): ConfigProvider.ConfigProvider =>
+  ConfigProvider.make((path) =>
+    Effect.map(provider.load(path), (node) => {
+      if (node?.value === undefined) return node
+      const value = node.value.replace(/[\r\n]+$/, "")
+      const isUnset = value === "" || (path.join("_").endsWith("PORT") && isServiceUrl(value))
+      return isUnset ? undefined : { ...node, value }
+    })
+  )
+
+const sources = ConfigProvider.ConfigProvider.useSync((provider) => [provider, ConfigProvider.fromEnv()] as const)
+
+const provider = Effect.map(sources, ([first, second]) => ConfigProvider.orElse(clean(first), clean(second)))
+
+/** Reads any variable, also one without the prefix. */
+export const text = (name: string): Effect.Effect<string | undefined, Config.ConfigError> =>
+  Effect.flatMap(provider, (provider) => Config.withDefault(Config.String(name), undefined).parse(provider))
+
+/**
+ * Lists the variables below a path. A provider presents the environment as a tree with one level for each word, so
+ * `GOSSIP_HTTP_PORT` has the path `["GOSSIP", "HTTP", "PORT"]`.
+ */
+const below = (provider: ConfigProvider.ConfigProvider, path: Array<string>): Effect.Effect<Array<string>> =>
+  Effect.gen(function*() {
+    const node = yield* Effect.orElseSucceed(provider.load(path), () => undefined)
+    // If the tree has no entry at this path, count it as a variable too. That is how an empty variable appears: its
+    // parent lists its key, but loading the key gives nothing.
+    const isVariable = node === undefined || (node.value !== undefined && !isServiceUrl(node.value))
+    const own = isVariable ? [path.join("_")] : []
+    if (node?._tag !== "Record") return own
+    const keys = [...node.keys].filter((key) => path.length > 0 || key.startsWith(prefix))
+    return [...own, ...(yield* Effect.forEach(keys, (key) => below(provider, [...path, key]))).flat()]
+  })
+
+/** The names of all variables with the prefix, also of empty ones. */
+export const names: Effect.Effect<ReadonlyArray<string>> = Effect.flatMap(sources, ([first]) => {
+  const providers = [first, ConfigProvider.fromEnv({ preserveEmptyStrings: true })]
+  return Effect.map(
+    Effect.forEach(providers, (provider) => below(provider, [])),
+    (names) => [...new Set(names.flat())].filter((name) => name.startsWith(`${prefix}_`) && !serviceLink.test(name))
+  )
+})
+
+/**
+ * Reads the variable of a secret option. Fails with `InvalidOption` if it is empty, so that a missing secret does not
+ * remove the protection.
+ */
+export const secret = Effect.fnUntraced(
+  function*(option: string): Effect.fn.Return<Redacted.Redacted<string> | undefined, GossipError<InvalidOption>> {
+    const name = nameOf(option)
+    const invalid = (problem: string) => fail(new InvalidOption({ option, problem: `${name} ${problem}` }))
+    const value = yield* Effect.catch(text(name), () => invalid("cannot be read"))
+    if (value !== undefined) return Redacted.make(value)
+    return (yield* names).includes(name) ? yield* invalid("is empty. Check the secret from which it comes") : undefined
+  }
+)
+
+const describe = (name: string, value: string | undefined): string => {
+  if (value === undefined) return `${name} is empty or not set`
+  // Also hide a value that contains a private key. A user may put the key itself where the path of its file belongs.
+  const isSecret = /_(KEYS?|TOKEN|URL)$/.test(name) || value.includes("PRIVATE KEY")
+  return isSecret ? `The value comes from ${name}` : `${name} is ${shorten(describeValue(value))}`
+}
+
+/** Like {@link read}. `optionOf` returns the name of the option that a key of the `Config` stands for. */
+const readOptions = <A>(
+  config: Config.Config<A>,
+  optionOf: (key: string) => string
+): Effect.Effect<A, GossipError<InvalidOption> | Config.ConfigError> =>
+  Effect.catch(
+    Effect.flatMap(provider, (provider) => config.parse(ConfigProvider.constantCase(provider))),
+    Effect.fnUntraced(function*(error): Effect.fn.Return<never, GossipError<InvalidOption> | Config.ConfigError> {
+      if (error.cause._tag !== "SchemaError") return yield* Effect.fail(error)
+      const { expected, keys: [key = ""] } = describeIssue(error.cause.issue)
+      const name = String.configCase(key.toString())
+      const problem = `${describe(name, yield* text(name))}, ${expected.replace(" | undefined", "")}`
+      return yield* fail(new InvalidOption({ option: optionOf(key.toString()), problem }))
+    })
+  )
+
+/**
+ * Reads a `Config` from variables. The key `joinTimeout` stands for the variable `JOIN_TIMEOUT`. Fails with
+ * `InvalidOption` if a value is invalid or missing, and with `ConfigError` if the provider cannot be read.
+ */
+export const read = <A>(config: Config.Config<A>): Effect.Effect<A, GossipError<InvalidOption> | Config.ConfigError> =>
+  readOptions(config, (key) => key)
+
+/** Completes the given options. Each option in `fields` that is undefined is read from its variable. */
+export const complete = <O extends object>(
+  fields: Record<string, Schema.ConstraintCodec<unknown, unknown>>,
+  options: O,
+  group?: string
+): Effect.Effect<O, GossipError<InvalidOption> | Config.ConfigError> => {
+  const missing = Record.filter(fields, (_, option) => options[option as keyof O] === undefined)
+  const variableOf = (option: string) => nameOf(option, group)
+  const optionOf = (variable: string) => Object.keys(missing).find((each) => variableOf(each) === variable) ?? variable
+  return Effect.map(readOptions(toConfig(missing, variableOf), optionOf), (found) => ({ ...options, ...found }))
+}
+
+/**
+ * Fails with the error. If it is an `InvalidOption` whose value comes from a variable, the message names that variable.
+ * `variableOf` returns the variable of an option, or `undefined` if the program has set the option.
+ */
+export const explain = Effect.fnUntraced(function*<E>(
+  error: E,
+  variableOf: (option: string) => string | undefined
+): Effect.fn.Return<never, E | GossipError<InvalidOption>> {
+  if (!(error instanceof GossipError && error.reason instanceof InvalidOption)) return yield* Effect.fail(error)
+  const { option, problem } = error.reason
+  const name = variableOf(option)
+  const value = name === undefined ? undefined : yield* Effect.orElseSucceed(text(name), () => undefined)
+  if (value === undefined) return yield* Effect.fail(error)
+  const source = describe(name!, value)
+  // An error of `read` or `complete` already names the variable.
+  if (problem.includes(source)) return yield* Effect.fail(error)
+  return yield* fail(new InvalidOption({ option, problem: `${problem}. ${source}` }))
+})
