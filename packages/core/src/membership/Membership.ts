@@ -184,8 +184,8 @@ export class Membership extends Context.Service<Membership, {
   readonly maxMetadataSize: number
 
   /**
-   * Fails with `GaveUp` when the node gives up restarting a protocol after defects, or when the channel of its transport closes.
-   * Fails with `Stopped` when the node is closed.
+   * Fails with `GaveUp` when the node gives up restarting a protocol after defects, or when the channel of its
+   * transport closes. Fails with `Stopped` when the node is closed.
    */
   readonly failure: Effect.Effect<never, GossipError<Ended>>
 }>()("@effect-gossip/core/membership/Membership") {}

@@ -1,4 +1,7 @@
-/** Turns the defects that a node reports into the failure of a test. `internal/errors/reportDefect.ts` of `core` has the other half. */
+/**
+ * Turns the defects that a node reports into the failure of a test. `internal/errors/reportDefect.ts` of `core` has the
+ * other half.
+ */
 import type { ReportDefect } from "@effect-gossip/core/internal/testing"
 import * as Cause from "effect/Cause"
 import { Defect, SimulationError } from "./simulation/errors.ts"

@@ -138,8 +138,8 @@ const close = (socket: Dgram.Socket) => {
   }
 }
 
-// Replaces Node's default DNS lookup, which would delay each datagram by an iteration of the event loop. A lookup is not
-// necessary, because all destinations are numeric.
+// Replaces Node's default DNS lookup, which would delay each datagram by an iteration of the event loop. A lookup is
+// not necessary, because all destinations are numeric.
 const numericLookup: NonNullable<Dgram.SocketOptions["lookup"]> = (hostname, options, callback) =>
   // `options` is in fact the number of the address family, although the type declares an object
   callback(null, hostname, (options as unknown) === 6 ? 6 : 4)

@@ -5,7 +5,7 @@
  *
  * | outcome           | the node                                                                                      |
  * | ----------------- | --------------------------------------------------------------------------------------------- |
- * | `Duplicate`       | counts it. The strategy hears of an unrequested push, if the node still has the payload       |
+ * | `Duplicate`       | counts it. If it is a push, and the node still has the payload, the node tells the strategy   |
  * | `WrongHash`       | drops it. A request for this id stays open, so that another peer can answer it                |
  * | `TooOld`          | drops it                                                                                      |
  * | `TooLarge`        | drops it, and remembers the id, so that it does not request the rumor again                   |
@@ -64,12 +64,12 @@ export const decideRumor = (facts: Facts): Outcome => {
   // 5. The node cannot relay the rumor, but its subscribers and its peers may still need it.
   if (!facts.hasStrategy) return "UnknownStrategy"
 
-  // 6. This node has got the rumor only because a leaving node has handed it off. Spreading it would not help: other new
-  // nodes would fetch it without ever delivering it, and older nodes that lack it get it by anti-entropy.
+  // 6. This node has got the rumor only because a leaving node has handed it off. Spreading it would not help: other
+  // new nodes would fetch it without ever delivering it, and older nodes that lack it get it by anti-entropy.
   if (facts.isFromBeforeStart) return "Keep"
 
-  // 7. Most nodes already have a rumor that comes as a repair. But if it comes from another zone, this node's whole zone
-  // may lack it.
+  // 7. Most nodes already have a rumor that comes as a repair. But if it comes from another zone, this node's whole
+  // zone may lack it.
   if (facts.isRepair && !facts.isFromOtherZone) return "Keep"
 
   return "Spread"

@@ -13,7 +13,8 @@
  * 1. The node runs no command of the application while its send queue is half full (`node/internal/mailbox.ts`). This
  *    holds up all topics. So does a restart of the protocol after a defect.
  * 2. The topic opens no new batch while `whyWait` returns a reason. The messages then wait in the order of their calls.
- *    If they exceed `maxQueuedBytes`, further calls fail with `PublishQueueFull` (`publishQueue.ts`).
+ *    If the waiting messages of all topics exceed `maxQueuedBytes`, further calls on this topic fail with
+ *    `PublishQueueFull` (`publishQueue.ts`).
  *
  * ## The states of a member
  *
@@ -23,13 +24,16 @@
  * If it is still far behind after 4 s, it becomes `Overloaded`. `publish` then continues, and the member's subscribers
  * get a _gap_, a notice of missed messages, for the batches that it cannot fetch in time.
  *
- * | state        | the member                                  | gets pushes | `publish` waits before it loses batches |
- * | ------------ | ------------------------------------------- | ----------- | --------------------------------------- |
- * | `Silent`     | owes an ack, and has sent none for 1 s      | no          | no                                      |
- * | `Stuck`      | owes an ack, and has not advanced for 10 s  | no          | no                                      |
- * | `InSync`     | is not far behind                           | yes         | not needed                              |
- * | `Overloaded` | is far behind, for 4 s or again within 10 s | no          | no                                      |
- * | `Lagging`    | is far behind                               | no          | yes                                     |
+ * | state        | the member                                 | gets pushes | `publish` waits to prevent a loss |
+ * | ------------ | ------------------------------------------ | ----------- | --------------------------------- |
+ * | `Silent`     | owes an ack, and has sent none for 1 s     | no          | no                                |
+ * | `Stuck`      | owes an ack, and has not advanced for 10 s | no          | no                                |
+ * | `InSync`     | is not far behind                          | yes         | not needed                        |
+ * | `Overloaded` | is far behind, and has used up its time    | no          | no                                |
+ * | `Lagging`    | is far behind                              | no          | yes                               |
+ *
+ * A member has used up its time if its oldest missing batch is 4 s old, if it has held up `publish` for 4 s, or if it
+ * was too slow in the last 10 s.
  *
  * The first row that fits applies, whatever the state was before. For example, a member goes from `InSync` directly to
  * `Overloaded` if its oldest missing batch is already 4 s old, and any ack ends `Silent`.
@@ -139,7 +143,8 @@ export const whyWait = ({ hasBackPressure, members, now }: TopicFacts): WaitReas
   let hasPaceSetter = false
   let hasRoom = false
   for (const member of members) {
-    // 2. This wait ends after about 4 s at the latest, because the member is then `Overloaded`.
+    // 2. The log is about to evict a batch that this member lacks. The wait ends after about 4 s at the latest, because
+    // the member is then `Overloaded`.
     if (holdsUpPublisher(member)) return "LaggingMember"
     if (!canSetPace(member, now)) continue
     hasPaceSetter = true

@@ -7,29 +7,32 @@
 /**
  * A subscriber gets a gap in these cases, and in no other:
  *
- * |   | what has happened                                                    | cause      | decided in            |
- * | - | -------------------------------------------------------------------- | ---------- | --------------------- |
- * | 1 | A hole has had no progress for `gapTimeout`. A download postpones    | `Missing`  | `hole.ts`             |
- * |   | this, while the publisher is reachable and has not refused the hole. |            |                       |
- * | 2 | The batches that wait behind holes take too much memory.             | `Missing`  | `receiver.ts`         |
- * | 3 | The node has forgotten a source: one of over 65,536 while it had a   | `Missing`  | `receiver.ts`         |
- * |   | hole, or one that seemed to have ended for `dedupWindow`. If a       |            |                       |
- * |   | forgotten source returns, its earlier batches look like a hole.      |            |                       |
- * | 4 | No member was heard for about the retention.                         | `Outage`   | `outages/silence.ts`  |
- * | 5 | Two or more members were unreachable together for that long.         | `Outage`   | `outages/splits.ts`   |
- * | 6 | The node was behind with its inputs for that long, and a member has  | `Overload` | `outages/overload.ts` |
- * |   | changed at about that time.                                          |            |                       |
- * | 7 | The protocol has restarted after a defect, or a delivery has thrown. | `Defect`   | `machine.ts`,         |
- * |   |                                                                      |            | `../Topic.ts`         |
- * |   | A loss marker has replaced a batch that has caused a defect, here or | `Dropped`  | `streams/channels.ts` |
- * |   | at its publisher.                                                    |            |                       |
- * | 8 | A batch is malformed, or the schema rejects a message.               |            | `streams/channels.ts`,|
- * |   |                                                                      |            | `streams/payloads.ts` |
- * | 9 | The buffer of the subscriber is full.                                |            | `streams/inbox.ts`    |
+ * |    | what has happened                                                 | cause      | decided in            |
+ * | -- | ----------------------------------------------------------------- | ---------- | --------------------- |
+ * | 1  | A hole has had no progress for `gapTimeout`.                      | `Missing`  | `hole.ts`             |
+ * | 2  | The batches that wait behind holes take too much memory.          | `Missing`  | `receiver.ts`         |
+ * | 3  | The node has forgotten a source that has a hole, or that returns. | `Missing`  | `receiver.ts`         |
+ * | 4  | No member was heard for about the retention.                      | `Outage`   | `outages/silence.ts`  |
+ * | 5  | Two or more members were unreachable together for that long.      | `Outage`   | `outages/splits.ts`   |
+ * | 6  | The node was overloaded for that long, and a member has changed.  | `Overload` | `outages/overload.ts` |
+ * | 7a | The protocol has restarted after a defect.                        | `Defect`   | `machine.ts`          |
+ * | 7b | The delivery of a batch has thrown.                               | `Defect`   | `../Topic.ts`         |
+ * | 7c | A loss marker has replaced a batch that has caused a defect.      | `Dropped`  | `streams/channels.ts` |
+ * | 8a | A batch is malformed.                                             |            | `streams/channels.ts` |
+ * | 8b | The schema rejects a message.                                     |            | `streams/payloads.ts` |
+ * | 9  | The buffer of the subscriber is full.                             |            | `streams/inbox.ts`    |
+ *
+ * - Case 1: a download postpones the gap, while the publisher is reachable and has not refused the missing batches.
+ * - Case 3: the node forgets the longest silent source if it has over 65,536. It also forgets a source that seems to
+ *   have ended, after `dedupWindow`. If a forgotten source returns, its earlier batches look like a hole.
+ * - Cases 4 and 5: a second gap follows when the outage ends.
+ * - Case 6: an overloaded node is behind with its inputs. The change of a member at about that time matters, because
+ *   that member may be a publisher that has ended.
+ * - Case 7c: the defect can have happened at this node, or at the publisher.
  *
  * In the cases 1 to 7, the gap has the kind `Lost`, and reaches all channels of the topic. The cause only chooses the
- * warning. The cases 4 to 6 and a restart affect all topics, and the cases 4 and 5 cause a second gap when they end.
- * The cases 8 and 9 have the kinds `Unreadable` and `BufferFull`, and their own warnings.
+ * warning. The cases 4 to 7a affect all topics. The cases 8 and 9 have the kinds `Unreadable` and `BufferFull`, and
+ * their own warnings.
  *
  * A subscriber gets no gap for messages from before its start, and adjacent gaps can merge into one.
  */

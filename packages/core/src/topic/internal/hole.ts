@@ -15,6 +15,8 @@
  * In each stage, the tick can also send a _nack_, which asks the publisher for the missing batches. The first one waits
  * for half a second, because gossip usually brings 7.
  *
+ * A download can keep a hole `Expected` beyond `gapTimeout` (rule 3 of `stageOf`).
+ *
  * `receiver.ts` collects the facts, and carries the decision out. It also ends a hole without these stages if no
  * subscriber needs it any more, or if the waiting batches take too much memory. All durations are in milliseconds.
  *

@@ -3,13 +3,13 @@
  *
  * After a defect, the replication protocol restarts with a new state machine. The handle survives this restart.
  *
- * | state        | meaning                                                        | reads              | writes        |
- * | ------------ | -------------------------------------------------------------- | ------------------ | ------------- |
- * | `Loading`    | The node reads the store. The application has no map yet.      |                    |               |
- * | `Open`       | The state machine runs the collection.                         | the entries        | are applied   |
- * | `HandingOff` | The node gives the entries to a member, before the map closes. | the entries        | fail          |
- * | `Reopening`  | The protocol has restarted, and restores the entries.          | the former entries | wait, or fail |
- * | `Closed`     | The application has closed the collection for good.            | nothing            | fail          |
+ * | state        | meaning                                                   | reads              | writes        |
+ * | ------------ | --------------------------------------------------------- | ------------------ | ------------- |
+ * | `Loading`    | The node reads the store. The application has no map yet. |                    |               |
+ * | `Open`       | The state machine runs the collection.                    | the entries        | are applied   |
+ * | `HandingOff` | Before closing, the node gives the entries to a member.   | the entries        | fail          |
+ * | `Reopening`  | The protocol has restarted, and restores the entries.     | the former entries | wait, or fail |
+ * | `Closed`     | The application has closed the collection for good.       | nothing            | fail          |
  *
  * These are all the transitions. `Reopening` remembers the state that it has interrupted, and lets writes fail if that
  * state is `HandingOff`.
@@ -113,7 +113,10 @@ export class CollectionHandle {
     if (state._tag === "Loading" || state._tag === "Reopening") this.#state = { ...state, driver }
   }
 
-  /** The driver has found that it cannot use the stored entries. The state stays until the application closes the map. */
+  /**
+   * The driver has found that it cannot use the stored entries. The handle stays `Loading` or `Reopening`, until it
+   * closes or a later restart restores the entries.
+   */
   abandonRestore(): void {
     const state = this.#state
     if (state._tag === "Loading" || state._tag === "Reopening") this.#state = { ...state, driver: undefined }

@@ -19,22 +19,25 @@
  * | `Tombstone`  | it is a minute old, and settled                                       | `Remembered` (1)       |
  * | `Tombstone`  | it is older than `retention`, or the map is full                      | `Remembered` (1)       |
  * | `Tombstone`  | it stands for an expired value, is settled, and a peer has removed it | `Remembered` (1)       |
- * | no entry     | a peer sends the tombstone of a delete that is older than `retention` | `Remembered`           |
+ * | no entry     | a peer sends a tombstone that is older than `retention`               | `Remembered` (1)       |
  * | `Dropped`    | `retention` or its time to live ends, or newer ones need its room     | `Remembered`           |
  * | `Remembered` | the node has remembered 65,536 further deletes of this map            | `Unknown`              |
  *
- * (1) The settled tombstone of an expired value leaves no record, unless that value has replaced a delete or a value
- * without a time to live (`remains.ts`). A tombstone whose time is over `maxClockSkew` in the future is not removed.
+ * A tombstone is _settled_ if the node's version vector covers both the tombstone and the write that it has replaced.
+ * A tombstone whose time is over `maxClockSkew` in the future is not removed.
  *
- * **When does a node forget a delete?** It forgets the _key_ in the last row. It still recognizes a deleted _write_ after
- * that, if its version vector covers the write, and the write is not later than its _watermark_, which is the time of
- * the latest removed tombstone (`deletedWrite.ts`). A tombstone is _settled_ if the vector covers both the tombstone and
- * the write that it has replaced. So a deleted value can return to this node only in two cases:
+ * (1) The tombstone of an expired value can leave no record (`remains.ts`). That happens if the node has never stored
+ * it. It also happens if it is settled, unless the value has replaced a delete or a value without a time to live.
+ *
+ * **When does a node forget a delete?** It forgets the deleted _key_ after 65,536 further deletes, as the last row
+ * says. It still recognizes a deleted _write_ after that, if its version vector covers the write, and the write is not
+ * later than its _watermark_, which is the time of the latest removed tombstone (`deletedWrite.ts`). So a deleted value
+ * can return to this node only in two cases:
  *
  * - The node has forgotten the key, and its vector does not cover the deleted write. For example, the node has never
  *   received that write.
- * - The node has lost its records, because its process has restarted without a durable store. Its first sync then brings
- *   the tombstones, the vector and the watermark of a member, but not the remembered deletes.
+ * - The node has lost its records, because its process has restarted without a durable store. Its first sync then
+ *   brings the tombstones, the vector and the watermark of a member, but not the remembered deletes.
  *
  * `tombstoneCollector.ts` makes the transitions that remove an entry, and explains why they are safe.
  *

@@ -130,8 +130,8 @@ export class Inbox<A> implements Buffer<Event<A>> {
 }
 
 /**
- * If a subscriber takes no batch of messages although `BackPressure` has yielded to it this many times, it
- * waits for I/O or a timer, and not for the CPU.
+ * If a subscriber takes no batch of messages while `BackPressure` yields this many times, `BackPressure` concludes that
+ * the subscriber waits for I/O or a timer, and not for the CPU.
  */
 const maxIdleYields = 1024
 
