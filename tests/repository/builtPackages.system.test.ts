@@ -67,7 +67,7 @@ layer(Installed, { excludeTestServices: true, timeout: "1 minute" })("the built 
       const program = `import { Names } from "@effect-gossip/core/internal"
         try { Names.slug(null) } catch ({ stack }) { console.log(JSON.stringify(stack)) }`
       const stack = yield* resultOf<string>(["--enable-source-maps", yield* write("stack.mjs", program)])
-      const [, line] = /\/src\/internal\/names\.ts:(\d+)/.exec(stack)!
+      const [, line] = /\/src\/internal\/encoding\/slug\.ts:(\d+)/.exec(stack)!
       const source = Fs.readFileSync(Path.join(root, "packages/core/src/internal/encoding/slug.ts"), "utf8").split("\n")
       assert.include(source[Number(line) - 1], "name.")
     }))

@@ -273,7 +273,7 @@ export const afterRound = (before: Evidence, reports: ReadonlyArray<Report>, sit
 }
 
 /** Returns whether a source that is not synced may have had the data, and may have given it to another member. */
-const mayHaveHandedOver = ({ reason }: Source, { copy, isLeaving }: NonNullable<Report["state"]>): boolean => {
+const mayHaveHandedOver = ({ reason }: Source, { copy, isLeaving, isPlain }: NonNullable<Report["state"]>): boolean => {
   if (isLeaving) return true
   switch (reason) {
     case "Synced":
@@ -281,7 +281,8 @@ const mayHaveHandedOver = ({ reason }: Source, { copy, isLeaving }: NonNullable<
       return true
     case "Introducer":
       // The introducer was ready, so `Syncing` shows a restart too. But `Absent` is normal for a new collection.
-      return copy === "Syncing"
+      // So is `Syncing` for a node without `Gossip.provideNode`, which can be ready before it opens the collection.
+      return copy === "Syncing" && isPlain !== true
     case "Heir":
       return false
   }

@@ -315,6 +315,11 @@ describe("a source", () => {
       { s: "Heir", a: "Heir" }
     ],
     ["has heirs if it is an heir that leaves too", { ...heir, ...left, answers: { a: "Silent" } }, { a: "Heir" }],
+    [
+      "has no heir if it was ready before it opened the collection",
+      { ...introducer, answers: { s: "PlainSyncing", a: "Silent" } },
+      {}
+    ],
     ["has no heir if it is an heir that stays", { ...heir, answers: { s: "Syncing", a: "Silent" } }, {}],
     [
       "can have an heir that has died during the round",

@@ -13,6 +13,7 @@ export const states = {
   Leaving: { copy: "Absent", isLeaving: true },
   /** The member runs without `Gossip.provideNode`. */
   Plain: { copy: "Absent", isLeaving: false, isPlain: true },
+  PlainSyncing: { copy: "Syncing", isLeaving: false, isPlain: true },
   Silent: undefined
 } as const satisfies Record<string, Report["state"]>
 

@@ -30,11 +30,16 @@ const reachesMost = ({ missing, reached }: Runners): boolean =>
 export class Admission {
   readonly #self: string
   readonly #duration: number
+  readonly #stagger: number
   #refusals = 0
   #checksWithoutRunners = 0
 
-  /** @param duration the number of checks in the duration of a lease */
-  constructor(self: string, duration: number) {
+  /**
+   * @param duration the number of checks in the duration of a lease
+   * @param stagger a small number of checks that differs between processes, for the wait in `mayEnter`
+   */
+  constructor(self: string, duration: number, stagger = 0) {
+    this.#stagger = stagger
     this.#self = self
     this.#duration = duration
   }
@@ -61,6 +66,9 @@ export class Admission {
    * can take their leases first. This matters after an outage of the store, which ends all leases. Without the wait,
    * this process could become the first runner. The others cannot reach it, so they would not be admitted again.
    *
+   * Each process waits a little longer, by `stagger`. Three processes that are all cut off from each other would
+   * otherwise take their leases at the same moment, give them up together, and repeat that for ever.
+   *
    * @param formerRunners the number of reachable processes that are or were runners
    */
   mayEnter(runners: Runners, formerRunners: number): boolean {
@@ -68,7 +76,7 @@ export class Admission {
     const isEmpty = runners.reached.length + runners.missing.length === 0
     if (isEmpty) {
       this.#checksWithoutRunners++
-      if (this.#checksWithoutRunners <= this.#duration) return false
+      if (this.#checksWithoutRunners <= this.#duration + this.#stagger) return false
     }
     return this.#record(reachesMost(runners))
   }

@@ -27,6 +27,9 @@ const randomId = Random.nextIntBetween(0, 1023)
 /** Time between two attempts to get the lease, and between two checks while a runner is missing, in milliseconds. */
 const interval = 200
 
+/** A process that is cut off waits up to this many further checks before it becomes the first runner. */
+const maxStagger = 10
+
 /** Time between two checks while this runner reaches all others, in milliseconds. */
 const idleInterval = 1000
 
@@ -42,7 +45,7 @@ export const make = Effect.gen(function*() {
   const count = yield* ShardCount.make({ hasLeases: true })
   const label = () => `${count.label}:${machineId}`
   const names = () => [name(), label()]
-  const admission = new Admission(self, Math.ceil(lease.duration / interval))
+  const admission = new Admission(self, Math.ceil(lease.duration / interval), machineId % maxStagger)
   const callable = yield* CallChecks.make(self)
 
   const warn = (missing: string) =>
