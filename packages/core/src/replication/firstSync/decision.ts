@@ -108,7 +108,9 @@ export const decide = (round: Round, evidence: Evidence, situation: Situation): 
   const { failed, merged, refusedFrom, sources } = evidence
   const { peers, statusOf } = situation
   const isPatient = round.number < quickRounds && round.elapsed < patienceTime
-  const awaited = [...sources].filter(([id, source]) => isAwaited(id, source, situation)).map(([id]) => id)
+  // A member can become synced while this node merges its copy. This node then needs nothing more from that source.
+  const unmerged = [...sources].filter(([id]) => !merged.has(id))
+  const awaited = unmerged.filter(([id, source]) => isAwaited(id, source, situation)).map(([id]) => id)
 
   // 1. If this node has refused data of a source, fetch from that source again. Another member may lack just that data.
   if (refusedFrom !== undefined && awaited.includes(refusedFrom)) {
@@ -147,7 +149,7 @@ export const decide = (round: Round, evidence: Evidence, situation: Situation): 
   if (awaited.length > 0) return { _tag: "Wait", on: "Source" }
 
   // 9. No member that this node can reach has further data.
-  return { _tag: "Done", missing: [...silent, ...sources.keys()].find((id) => statusOf(id) !== "Left") }
+  return { _tag: "Done", missing: [...silent, ...unmerged.map(([id]) => id)].find((id) => statusOf(id) !== "Left") }
 }
 
 /** Returns whether a source is alive, or was alive within `sourceGrace`. A suspected member does not count as alive. */
@@ -239,8 +241,10 @@ export const beforeFirstRound = (introducer: string | undefined, hasBeenReady: b
   refusedFrom: undefined
 })
 
+/** An earlier merge with the member no longer counts, because the member may have fetched further data since. */
 const withSyncedSource = (before: Evidence, { id }: Peer, now: number): Evidence => ({
   ...before,
+  merged: new Set([...before.merged].filter((other) => other !== id)),
   sources: new Map(before.sources).set(id, { reason: "Synced", aliveAt: now })
 })
 

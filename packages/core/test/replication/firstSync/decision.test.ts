@@ -174,6 +174,11 @@ describe("after a round, the first sync", () => {
       { answers: { a: "Syncing" }, hasNewHeirs: true },
       waitFor("Heir")
     ],
+    ["does not wait for a source whose copy it has merged", {
+      answers: { a: "Syncing" },
+      sources: { a: now },
+      merged: ["a"]
+    }, done],
     ["fetches from a synced heir at once", { answers: { a: "Synced" }, hasNewHeirs: true }, fetch("a")],
     [
       "insists on a source whose data it has refused",
@@ -286,6 +291,11 @@ describe("a source", () => {
     const reports = reportsOf({ a: "Synced", b: "Syncing", c: "Absent", d: "Silent" })
     const evidence = reports.reduce((before, report) => afterAnswer(before, report, now), evidenceOf({}))
     assert.deepStrictEqual(reasonsOf(evidence), { a: "Synced" })
+  })
+
+  it("may have got further data since the node has merged its copy", () => {
+    const [report] = reportsOf({ a: "Synced" })
+    assert.hasAllKeys(afterAnswer(evidenceOf({ merged: ["a", "b"] }), report!, now).merged, ["b"])
   })
 
   const introducer = { sources: { s: earlier }, reasons: { s: "Introducer" } } as const
