@@ -49,8 +49,8 @@ export interface Evidence {
   /** The members with which an exchange has broken off. That only makes the node prefer other members. */
   readonly failed: ReadonlySet<string>
   /**
-   * The unsynced members whose data this node has merged. The set is emptied when a source may have handed its data to
-   * one of them, so that the node merges their copies again.
+   * The members whose copies this node has merged. A member drops out when it may have got further data: it answers
+   * `Synced`, or a source may have handed its data over.
    */
   readonly merged: ReadonlySet<string>
   /** The member whose data this node has refused, until an exchange with that member is complete. */
