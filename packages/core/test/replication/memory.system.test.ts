@@ -20,7 +20,7 @@ describe("the memory of a map", () => {
     const { status, stderr, stdout } = runSync(process.execPath, ["--expose-gc", program])
     assert.strictEqual(status, 0, stderr)
     const { joiner, writer } = JSON.parse(stdout)
-    assert.isBelow(joiner, 1.25 * writer)
+    assert.isBelow(joiner, 1.15 * writer)
   }, 60_000)
 
   it("does not include the list of entries that the store has loaded", async () => {
