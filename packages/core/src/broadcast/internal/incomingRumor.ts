@@ -24,7 +24,7 @@
 
 export type Outcome = "Duplicate" | "WrongHash" | "TooOld" | "TooLarge" | "UnknownStrategy" | "Keep" | "Spread"
 
-/** What the node knows when the rumor arrives, before it changes anything. */
+/** The facts that the node knows when the rumor arrives, before it changes anything. */
 export interface Facts {
   /** Whether the node remembers the id, even if it no longer has the payload. */
   readonly isKnown: boolean

@@ -52,7 +52,7 @@ export const isStalled = (state: State): boolean => state === "Silent" || state 
 
 export const isTooSlow = (state: State): boolean => state === "Overloaded" || state === "Stuck"
 
-/** What a publisher knows about one member on one topic, for as long as that member is alive. */
+/** A publisher's facts about one member on one topic, for as long as that member is alive. */
 export interface MemberFacts {
   /**
    * The last result of `stateOf`. Each ack renews it, and so does each tick while the member owes an ack. A new batch

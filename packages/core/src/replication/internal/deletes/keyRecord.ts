@@ -1,5 +1,5 @@
 /**
- * What a node knows of one key of a map, and when the node forgets a delete.
+ * The record that a node has of one key of a map. This file also says when the node forgets a delete.
  *
  * | record       | meaning                                                                   | container              |
  * | ------------ | ------------------------------------------------------------------------- | ---------------------- |
