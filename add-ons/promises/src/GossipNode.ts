@@ -185,7 +185,8 @@ export interface SchemaOptions<Input, Output> {
 
 /**
  * Carries messages to the subscribers in all processes. A subscriber gets each message at most once, and the messages
- * of one process in order. If it has missed messages, it gets a {@link Gap}, except in rare cases.
+ * of one process in order. If it has missed messages, it gets a {@link Gap}. But some losses go unnoticed. Above all, if
+ * a process is cut off, publishes, and is killed, the other processes get neither the message nor a gap.
  *
  * A message can contain everything that JSON can, and also binary data, `Date`, `Map`, `Set` and `BigInt`. Binary data
  * arrives as a `Buffer`. The format is MessagePack.

@@ -326,7 +326,7 @@ describe("calls to members", () => {
 
   for (const name of ["n0", "n1"]) {
     const role = name === "n0" ? "calling" : "called"
-    it(`a call succeeds, and is not repeated, when the ${role} node restarts after a defect`, () => {
+    it(`a call succeeds, and is not repeated, when a protocol of the ${role} node restarts`, () => {
       cluster((sim, log) =>
         Effect.gen(function*() {
           const call = yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 15 }))
