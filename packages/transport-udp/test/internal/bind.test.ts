@@ -79,4 +79,9 @@ describe("openFailure", () => {
     assert.match(reason("EADDRINUSE").message, /10\.0\.0\.1:80\/tcp.*another port/)
     assert.strictEqual(reason("EMFILE").message, "10.0.0.1:80/tcp could not be opened: outer")
   })
+
+  it("hides a password in the message of the cause", () => {
+    const { message } = openFailure("10.0.0.1:80/tcp", new Error("no answer from wss://ann:hunter2@relay"))
+    assert.include(message, "no answer from wss://<redacted>@relay")
+  })
 })
