@@ -36,7 +36,7 @@ export class Admission {
 
   /**
    * @param duration the number of checks in the duration of a lease
-   * @param stagger a small number of checks that differs between processes, for the wait in `mayEnter`
+   * @param stagger a small random number of checks, for the wait in `mayEnter`
    */
   constructor(self: string, duration: number, stagger = 0) {
     this.#stagger = stagger
@@ -66,8 +66,9 @@ export class Admission {
    * can take their leases first. This matters after an outage of the store, which ends all leases. Without the wait,
    * this process could become the first runner. The others cannot reach it, so they would not be admitted again.
    *
-   * Each process waits a little longer, by `stagger`. Three processes that are all cut off from each other would
-   * otherwise take their leases at the same moment, give them up together, and repeat that for ever.
+   * Each process waits a little longer, by `stagger`. Three processes that are all cut off from each other could
+   * otherwise take their leases at the same moment, and would have to give them up again. This can still happen if their
+   * staggers are equal, or if the store is slow. They then try again, until one of them is faster than the others.
    *
    * @param formerRunners the number of reachable processes that are or were runners
    */
