@@ -309,3 +309,24 @@ it("a node downloads an entry that it refuses only a few times in a session", ()
   )
   expect(bytes).toBeLessThan(10 * 300_000)
 })
+
+it("a node that has fetched an entry from the future under the name of its writer accepts the delete", () => {
+  const seen = Simulation.runUnsafe(
+    { nodes: 2, layer: Pages.layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* agreed(sim)
+      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => pages.set("home", "hello")))
+      yield* deploy(sim, 2)
+      yield* sim.inject(Fault.clockJump("n0", "-1 hour"))
+      yield* sim.advance("1 second")
+      yield* sim.start("n0")
+      const before = yield* sizes(sim)
+      yield* sim.on("n0.1", Pages.use((pages) => pages.delete("home")))
+      yield* sim.advance("10 seconds")
+      return { before, after: yield* sizes(sim) }
+    })
+  )
+  expect(seen).toEqual({ before: [1, 1, 1], after: [0, 0, 0] })
+})
