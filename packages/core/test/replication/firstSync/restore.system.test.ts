@@ -330,3 +330,25 @@ it("a node that has fetched an entry from the future under the name of its write
   )
   expect(seen).toEqual({ before: [1, 1, 1], after: [0, 0, 0] })
 })
+
+it("a new node becomes ready, although its source has adopted a watermark from a clock that was ahead", () => {
+  const ready = Simulation.runUnsafe(
+    { nodes: 2, layer: Pages.layer, gossip: { seeds: ["n0", "n1"] } },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => Effect.andThen(pages.set("home", "hello"), pages.delete("home"))))
+      yield* sim.advance("2 minutes")
+      // after its restart, n1 gets the watermark, but no entry with a wrong time
+      yield* Effect.andThen(sim.stop("n1"), sim.start("n1"))
+      yield* sim.advance("10 seconds")
+      yield* sim.stop("n0")
+      yield* sim.inject(Fault.clockJump("n1", "-1 hour"))
+      yield* sim.advance("10 seconds")
+      yield* sim.join("late")
+      yield* sim.advance("30 seconds")
+      return yield* isReady(sim, "late")
+    })
+  )
+  expect(ready).toBe(true)
+})

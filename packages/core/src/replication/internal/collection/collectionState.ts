@@ -331,7 +331,11 @@ export abstract class CollectionState {
     // If the peer knows a later write of this replica than this node has made, another process has used the same
     // replica id. This node then continues under a new id.
     if (isAfter(row, later(last, confirmed.prunedUpTo)) && clock.tooFarAhead(row) === 0) this.renew()
-    this.tombstones.adoptWatermark(earlier(watermark, now))
+    const adoptedWatermark = earlier(watermark, now)
+    this.tombstones.adoptWatermark(adoptedWatermark)
+    // Follow the watermark like a write, because the node corrects its times only if its clock has followed a wrong one.
+    // Otherwise a watermark could stay in the future, and each new node would refuse it.
+    clock.follow(adoptedWatermark)
     // Ignore times that are too far in the future. Otherwise this node would treat writes that it has yet to receive as
     // already observed.
     this.writes.adopt(confirmed, clock.maxTime)
