@@ -352,3 +352,19 @@ it("a new node becomes ready, although its source has adopted a watermark from a
   )
   expect(ready).toBe(true)
 })
+
+it("a node pauses between the downloads of a CRDT that it cannot read", () => {
+  const crdt = ORSet(Schema.String)
+  class Tags extends ReplicatedCrdt.Service<Tags>()("Tags", { crdt }) {}
+  const Changed = ReplicatedCrdt.Service<Tags>()("Tags", { crdt: PNCounter })
+  const tag = "x".repeat(10_000)
+  const bytes = Simulation.runUnsafe(
+    { nodes: 1, layer: ({ name }) => name === "n0" ? Tags.layer : Changed.layer as never as typeof Tags.layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.on("n0", Tags.use((tags) => tags.update((state, writer) => crdt.add(state, writer, tag))))
+      yield* sim.join("new")
+      return yield* traffic(sim)
+    })
+  )
+  expect(bytes).toBeLessThan(20 * tag.length)
+})
