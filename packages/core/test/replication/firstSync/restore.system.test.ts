@@ -2,7 +2,7 @@
 import { Readiness, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
 import { ORSet, PNCounter } from "@effect-gossip/core/crdt/Crdt"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
-import { Effect, Option, Schema } from "effect"
+import { Effect, Layer, Option, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 
 const schemas = { key: Schema.String, value: Schema.String }
@@ -367,4 +367,23 @@ it("a node pauses between the downloads of a CRDT that it cannot read", () => {
     })
   )
   expect(bytes).toBeLessThan(20 * tag.length)
+})
+
+it("a node that can never check its clock names the clocks as the cause", { tags: ["pinned-seed"] }, () => {
+  const { message } = Simulation.runUnsafe(
+    { nodes: 2, layer: ({ name }) => name.startsWith("worker") ? Layer.empty as never : Pages.layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* agreed(sim)
+      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => pages.set("home", "hello")))
+      yield* deploy(sim, 2)
+      // most members are then new and have no map, so too few clocks are confirmed
+      for (const name of ["worker1", "worker2", "worker3"]) yield* sim.join(name)
+      yield* sim.join("late")
+      yield* sim.advance("1 minute")
+      return yield* sim.on("late", Pages.use((pages) => pages.size).pipe(Effect.timeout("5 seconds"), Effect.flip))
+    })
+  )
+  expect(message).toContain("Correct the clocks")
 })

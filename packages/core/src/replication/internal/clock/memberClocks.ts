@@ -113,7 +113,7 @@ export class MemberClocks {
    * happens if the clock is correct, and its message is late.
    */
   mayBeLate(clock: number, now: number): boolean {
-    return !this.#isNew(now) && clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
+    return !this.isNew(now) && clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
   }
 
   /** Records the clock of a member. */
@@ -147,7 +147,7 @@ export class MemberClocks {
 
   /** Calculates which time this node uses. */
   estimate(now: number): void {
-    if (!this.#isNew(now)) this.#awaitsFirstSample = false
+    if (!this.isNew(now)) this.#awaitsFirstSample = false
     if (this.#awaitsFirstSample && this.#samples.size > 0) {
       this.#awaitsFirstSample = false
       const hasMetConfirmedClock = [...this.#samples.values()].some(({ isTentative }) => !isTentative)
@@ -171,7 +171,8 @@ export class MemberClocks {
     this.latest = this.#isNear(latest, this.#own) ? this.#own : latest
   }
 
-  #isNew(now: number): boolean {
+  /** Returns whether the node has started within half of `maxClockSkew`. */
+  isNew(now: number): boolean {
     return now - this.#startedAt <= this.tolerance
   }
 
