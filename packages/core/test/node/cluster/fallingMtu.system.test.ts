@@ -1,3 +1,5 @@
+import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
+import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
 import { Status } from "@effect-gossip/core/node/Status"
 import * as Topic from "@effect-gossip/core/topic/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
@@ -41,6 +43,30 @@ describe("a node on a path whose largest datagram shrinks", () => {
         const { message } = problems.find(({ kind }) => kind === "SmallDatagrams")!
         const reportedLimit = Number(/more than (\d+) bytes/.exec(message)![1])
         assert.isAtMost(reportedLimit, phases.at(-1)!.mtu)
+      })
+    )
+  })
+
+  it("notices the limit under a steady load, although its small pings still get their answers", () => {
+    // Repairs would send datagrams of other sizes, and so reveal the limit by chance.
+    const gossip = { broadcast: { retention: "1 hour", antiEntropy: { interval: "20 minutes" } } } as const
+    Simulation.runUnsafe(
+      { nodes: 2, gossip, parts: DirectMail.layer(), link: { latency: "20 millis" } },
+      Effect.fnUntraced(function*(sim) {
+        let received = 0
+        // The odd pause lets some of the rumors leave between a ping and its answer.
+        const publish = sim.on("n0", Broadcast.use((broadcast) => broadcast.publish("news", new Uint8Array(900)))).pipe(
+          Effect.andThen(sim.advance("197 millis"))
+        )
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+        yield* sim.on("n1", Broadcast.use((broadcast) => broadcast.subscribe("news", { onRumor: () => received++ })))
+        yield* Effect.replicateEffect(publish, 500)
+        yield* sim.inject(Fault.link(["n0"], { mtu: 600 }))
+        yield* Effect.replicateEffect(publish, 500)
+
+        received = 0
+        yield* Effect.replicateEffect(publish, 50)
+        assert.strictEqual(received, 50)
       })
     )
   })

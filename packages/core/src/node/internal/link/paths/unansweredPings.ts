@@ -1,12 +1,20 @@
 /**
  * Watches the pings of the protocols. A ping is a small message that a live peer answers at once, so a missing answer is
- * a reason to check the path. Any message from the peer counts as the answer.
+ * a reason to check the path. For this purpose, any message from the peer counts as the answer.
+ *
+ * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a probe. But a
+ * wrong result would hide a limit of the network, so the size counts only under two conditions:
+ *
+ * - No other datagram has gone to the peer since the ping. The ping may otherwise have travelled in a small one.
+ * - The answer belongs to the protocol of the ping, because a busy peer sends other messages even if the ping is lost.
  *
  * SWIM repeats an unanswered ping over a connection. The check then waits until that second ping has ended, because a
  * peer that is merely slow has answered the datagram by then.
  */
 import type { Address } from "../../../../Address.ts"
 import { RecentMap } from "../../../../internal/collections/recentMap.ts"
+import type { Traffic } from "../routes.ts"
+import { safeSize } from "./path.ts"
 import type { ReadonlyPeerAddresses } from "./peerAddresses.ts"
 import type { Size } from "./probes.ts"
 
@@ -16,13 +24,19 @@ const answerTimeout = 400
 /** Maximum number of peers whose answers the node awaits. */
 const maxPeers = 4096
 
+export type PingingProtocol = Pick<Traffic, "name" | "repeatsProbes">
+
 interface Ping {
   readonly sentAt: number
-  /** Whether the protocol repeats the ping over a connection if it gets no answer. */
-  readonly isRepeated: boolean
-  /** The size of the largest datagram that has gone to the peer with the ping or after it, if any was large. */
+  readonly protocol: PingingProtocol
+  /** The number of datagrams that have gone to the peer with the ping or after it. */
+  datagrams: number
+  /** The size of the largest of these datagrams, if any was large. */
   largeSize: number | undefined
 }
+
+/** Returns the size of the datagram that has carried a ping, if that size is known and large. */
+const sizeTestedBy = (ping: Ping | undefined): number | undefined => ping?.datagrams === 1 ? ping.largeSize : undefined
 
 interface Dependencies {
   readonly clock: { readonly now: number }
@@ -43,23 +57,28 @@ export class UnansweredPings {
     this.#dependencies = dependencies
   }
 
-  isWaitingFor(peer: Address): boolean {
-    return this.#waiting.has(peer)
+  /** Returns whether the answer to a ping will show if the last datagram to this peer, a large one, has arrived. */
+  isTestingSize(peer: Address): boolean {
+    return sizeTestedBy(this.#waiting.get(peer)) !== undefined
   }
 
-  onSent(to: Address, isRepeated: boolean): void {
+  onSent(to: Address, protocol: PingingProtocol): void {
     if (this.#waiting.size >= maxPeers || this.#waiting.has(to)) return
-    this.#waiting.set(to, { sentAt: this.#dependencies.clock.now, isRepeated, largeSize: undefined })
+    this.#waiting.set(to, { sentAt: this.#dependencies.clock.now, protocol, datagrams: 0, largeSize: undefined })
   }
 
-  /** Records the size of a large datagram to a peer that owes an answer. */
-  recordSize(to: Address, size: number): void {
+  /** Records a datagram, if its recipient owes an answer. */
+  recordDatagram(to: Address, size: number): void {
     const ping = this.#waiting.get(to)
-    if (ping !== undefined) ping.largeSize = Math.max(ping.largeSize ?? size, size)
+    if (ping === undefined) return
+    ping.datagrams++
+    if (size > safeSize) ping.largeSize = Math.max(ping.largeSize ?? size, size)
   }
 
-  onAnswer(from: Address): void {
-    const size = this.#waiting.get(from)?.largeSize
+  onMessageReceived(from: Address, protocolName: string): void {
+    const ping = this.#waiting.get(from)
+    const size = sizeTestedBy(ping)
+    if (size !== undefined && protocolName !== ping?.protocol.name) return
     this.#forget(from)
     if (size !== undefined) this.#dependencies.onArrived(from, size)
   }
@@ -71,7 +90,7 @@ export class UnansweredPings {
       if (clock.now - ping.sentAt < answerTimeout) return
       this.#waiting.delete(to)
       // A peer that has never answered may be behind a NAT, where the connection would end only at its timeout.
-      if (ping.isRepeated && addresses.hasAnswered(to)) this.#repeated.set(to, ping)
+      if (ping.protocol.repeatsProbes === true && addresses.hasAnswered(to)) this.#repeated.set(to, ping)
       else this.#report(to, ping)
     }
   }
