@@ -1,8 +1,14 @@
 /** Errors of a simulation. `Simulation` exports them. */
-import { printableError } from "@effect-gossip/core/AddOn"
+import { describeError, printableError } from "@effect-gossip/core/AddOn"
 import * as Formatter from "effect/Formatter"
 import * as Schema from "effect/Schema"
 import { seconds } from "../timeline/text.ts"
+
+/** Returns an error of the application as text, without the passwords in its URLs. */
+const causeText = (cause: unknown): string => {
+  const isText = cause instanceof Error || typeof cause === "string"
+  return describeError(isText ? String(cause) : Formatter.format(cause))
+}
 
 /**
  * The simulation has no node with this name.
@@ -59,7 +65,7 @@ export class NotStarted extends printableError(
   })
 ) {
   override get message() {
-    return `node ${this.name} could not start: ${String(this.cause)}`
+    return `node ${this.name} could not start: ${causeText(this.cause)}`
   }
 }
 
@@ -177,9 +183,7 @@ export class Defect extends printableError(
 ) {
   override get message() {
     const place = this.node === undefined ? "in the test" : `on node ${this.node}`
-    const isText = this.cause instanceof Error || typeof this.cause === "string"
-    const error = isText ? String(this.cause) : Formatter.format(this.cause)
-    return `${this.source} has a defect ${place} at ${seconds(this.at)}: ${error}\n` +
+    return `${this.source} has a defect ${place} at ${seconds(this.at)}: ${causeText(this.cause)}\n` +
       "If the test causes this defect on purpose, set the option `allowDefects`"
   }
 }
