@@ -387,3 +387,20 @@ it("a node that can never check its clock names the clocks as the cause", { tags
   )
   expect(message).toContain("Correct the clocks")
 })
+
+it("a node whose clock is behind serves its first read, although it has waited long for its join", () => {
+  const size = Simulation.runUnsafe(
+    { nodes: 8, layer: Pages.layer, gossip: { seeds: ["n0"], joinTimeout: "5 minutes" } },
+    Effect.fnUntraced(function*(sim) {
+      yield* agreed(sim)
+      yield* sim.stop("n1")
+      yield* sim.on("n0", Pages.use((pages) => pages.set("home", "hello")))
+      yield* sim.inject([Fault.clockJump("n1", "-1 hour"), Fault.partition(["n1"], { for: "45 seconds" })])
+      yield* sim.advance("1 second")
+      yield* sim.start("n1")
+      yield* sim.advance("43 seconds")
+      return yield* sim.on("n1", Pages.use((pages) => pages.size))
+    })
+  )
+  expect(size).toBe(1)
+})

@@ -44,6 +44,9 @@ const quorum = 4
 /** How long a node waits to learn the times of enough members before it relies on its own clock, in milliseconds. */
 const sampleTimeout = 2000
 
+/** How long a node that has refused a time waits for the clocks of the members, in milliseconds. */
+const refusalPatience = 30_000
+
 /** The last clock sample from a member: the offset of its clock, and whether that clock is tentative. */
 interface ClockSample {
   readonly clock: number
@@ -75,6 +78,8 @@ export class MemberClocks {
    * The last time at which this node knew the times of enough members. The initial value is the start time of the node.
    */
   #knownAt: number
+  /** The time of the first refusal since this node last knew the times of enough members. */
+  #firstRefusalAt: number | undefined
   /** Whether enough clocks are confirmed, that is, no longer tentative. */
   #isConfirmed = false
   #memberChanges = -1
@@ -113,7 +118,7 @@ export class MemberClocks {
    * happens if the clock is correct, and its message is late.
    */
   mayBeLate(clock: number, now: number): boolean {
-    return !this.isNew(now) && clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
+    return !this.#isNew(now) && clock < this.latest - this.tolerance && !this.#isNear(clock, this.#own)
   }
 
   /** Records the clock of a member. */
@@ -124,6 +129,16 @@ export class MemberClocks {
       if (!this.#isNear(other.clock, this.latest) && !this.#members.areIndependent(id, member)) this.#samples.delete(id)
     }
     this.#samples.set(member, { clock, isTentative })
+  }
+
+  /**
+   * Records that this node has refused a time from the future. The refusal is premature if the node may soon find out
+   * that its own clock is behind. The wait has an end, because the node may never learn the times of enough members.
+   */
+  noteRefusal(now: number): "Premature" | "Final" {
+    if (this.isKnown) return "Final"
+    this.#firstRefusalAt ??= now
+    return now - this.#firstRefusalAt < refusalPatience ? "Premature" : "Final"
   }
 
   /** Records that the node's own clock was adjusted. */
@@ -147,7 +162,7 @@ export class MemberClocks {
 
   /** Calculates which time this node uses. */
   estimate(now: number): void {
-    if (!this.isNew(now)) this.#awaitsFirstSample = false
+    if (!this.#isNew(now)) this.#awaitsFirstSample = false
     if (this.#awaitsFirstSample && this.#samples.size > 0) {
       this.#awaitsFirstSample = false
       const hasMetConfirmedClock = [...this.#samples.values()].some(({ isTentative }) => !isTentative)
@@ -158,6 +173,7 @@ export class MemberClocks {
     this.isKnown = clocks.length >= this.#needed
     if (this.isKnown) {
       this.#knownAt = now
+      this.#firstRefusalAt = undefined
       if (this.#agree(clocks, this.#own)) this.isTentative = false
     } else {
       if (now - this.#knownAt >= sampleTimeout) this.isTentative = false
@@ -171,8 +187,7 @@ export class MemberClocks {
     this.latest = this.#isNear(latest, this.#own) ? this.#own : latest
   }
 
-  /** Returns whether the node has started within half of `maxClockSkew`. */
-  isNew(now: number): boolean {
+  #isNew(now: number): boolean {
     return now - this.#startedAt <= this.tolerance
   }
 
