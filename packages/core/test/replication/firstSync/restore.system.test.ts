@@ -404,3 +404,31 @@ it("a node whose clock is behind serves its first read, although it has waited l
   )
   expect(size).toBe(1)
 })
+
+it("a delete after a clock correction wins, although its node has adopted a watermark from the future", () => {
+  const names = ["n0", "n1", "n2"]
+  const seen = Simulation.runUnsafe(
+    { nodes: 3, layer: Pages.layer, gossip: { seeds: names } },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.inject(names.map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => Effect.andThen(pages.set("old", "hello"), pages.delete("old"))))
+      yield* sim.advance("2 minutes")
+      // after the restarts, the nodes have the watermark, but no entry with a wrong time
+      for (const name of names) {
+        yield* Effect.andThen(sim.stop(name), sim.start(name))
+        yield* sim.advance("10 seconds")
+      }
+      yield* sim.inject(Fault.partition(["n1"], { for: "2 minutes" }))
+      yield* sim.advance("1 minute")
+      yield* sim.inject(names.map((name) => Fault.clockJump(name, "-1 hour")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n0", Pages.use((pages) => pages.set("home", "hello")))
+      yield* sim.advance("20 seconds")
+      yield* sim.on("n1", Pages.use((pages) => pages.delete("home")))
+      yield* sim.advance("2 minutes")
+      return yield* sizes(sim)
+    })
+  )
+  expect(seen).toEqual([0, 0, 0])
+})

@@ -233,6 +233,17 @@ export abstract class CollectionState {
   }
 
   /**
+   * Corrects a watermark that this node has adopted while the clocks were ahead, because each peer would refuse it. The
+   * clock does not follow a watermark, so the node's own writes have correct times, and stay as they are.
+   */
+  correctWatermark(): void {
+    const { clock } = this.context
+    if (!clock.members.isKnown || !clock.isWrong(this.tombstones.watermark)) return
+    this.writes.lower(clock.maxTime, atMillis(clock.now))
+    this.tombstones.rewriteTimestamps(0)
+  }
+
+  /**
    * Returns the write to watch when the application waits for `write` to become stable. The result is `write` itself,
    * unless {@link CollectionState.rewriteTimestamps} has changed its time.
    */
@@ -331,11 +342,7 @@ export abstract class CollectionState {
     // If the peer knows a later write of this replica than this node has made, another process has used the same
     // replica id. This node then continues under a new id.
     if (isAfter(row, later(last, confirmed.prunedUpTo)) && clock.tooFarAhead(row) === 0) this.renew()
-    const adoptedWatermark = earlier(watermark, now)
-    this.tombstones.adoptWatermark(adoptedWatermark)
-    // Follow the watermark like a write, because the node corrects its times only if its clock has followed a wrong one.
-    // Otherwise a watermark could stay in the future, and each new node would refuse it.
-    clock.follow(adoptedWatermark)
+    this.tombstones.adoptWatermark(earlier(watermark, now))
     // Ignore times that are too far in the future. Otherwise this node would treat writes that it has yet to receive as
     // already observed.
     this.writes.adopt(confirmed, clock.maxTime)
