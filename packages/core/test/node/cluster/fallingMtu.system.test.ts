@@ -52,9 +52,9 @@ describe("a node on a path whose largest datagram shrinks", () => {
     const gossip = { broadcast: { retention: "1 hour", antiEntropy: { interval: "20 minutes" } } } as const
     Simulation.runUnsafe(
       { nodes: 2, gossip, parts: DirectMail.layer(), link: { latency: "20 millis" } },
-      Effect.fnUntraced(function*(sim) {
+      (sim) => Effect.gen(function*() {
         let received = 0
-        // The odd pause lets some of the rumors leave between a ping and its answer.
+        // The pause does not divide the interval of the pings, so some rumors leave between a ping and its answer.
         const publish = sim.on("n0", Broadcast.use((broadcast) => broadcast.publish("news", new Uint8Array(900)))).pipe(
           Effect.andThen(sim.advance("197 millis"))
         )

@@ -1,12 +1,14 @@
 /**
  * Watches the pings of the protocols. A ping is a small message that a live peer answers at once, so a missing answer is
- * a reason to check the path. For this purpose, any message from the peer counts as the answer.
+ * a reason to check the path. If the ping was in a small datagram, any message from the peer counts as the answer.
  *
- * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a probe. But a
- * wrong result would hide a limit of the network, so the size counts only under two conditions:
+ * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a probe. The
+ * node must not take a lost size for one that has arrived, so the size counts only under two conditions:
  *
- * - No other datagram has gone to the peer since the ping. The ping may otherwise have travelled in a small one.
+ * - Only one datagram has gone to the peer since the protocol has sent the ping. A turn can produce several datagrams,
+ *   and this file does not know which of them holds the ping.
  * - The answer belongs to the protocol of the ping, because a busy peer sends other messages even if the ping is lost.
+ *   The link layer cannot tell the answer from another message of that protocol, such as the peer's own ping.
  *
  * SWIM repeats an unanswered ping over a connection. The check then waits until that second ping has ended, because a
  * peer that is merely slow has answered the datagram by then.
@@ -57,7 +59,7 @@ export class UnansweredPings {
     this.#dependencies = dependencies
   }
 
-  /** Returns whether the answer to a ping will show if the last datagram to this peer, a large one, has arrived. */
+  /** Returns whether the last datagram to this peer is large, and carries a ping that awaits its answer. */
   isTestingSize(peer: Address): boolean {
     return sizeTestedBy(this.#waiting.get(peer)) !== undefined
   }
@@ -78,7 +80,8 @@ export class UnansweredPings {
   onMessageReceived(from: Address, protocolName: string): void {
     const ping = this.#waiting.get(from)
     const size = sizeTestedBy(ping)
-    if (size !== undefined && protocolName !== ping?.protocol.name) return
+    const countsAsAnswer = size === undefined || protocolName === ping?.protocol.name
+    if (!countsAsAnswer) return
     this.#forget(from)
     if (size !== undefined) this.#dependencies.onArrived(from, size)
   }
