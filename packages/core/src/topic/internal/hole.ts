@@ -47,7 +47,7 @@ export interface Repair {
   refusedUpTo?: Position | undefined
 }
 
-/** What the node knows at one tick, besides the repair. */
+/** The facts that the node knows at one tick, in addition to the repair. */
 export interface Facts {
   readonly gapTimeout: number
   /** The result of {@link nackDelayOf}. */
