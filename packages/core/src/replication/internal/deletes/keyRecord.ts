@@ -32,12 +32,13 @@
  * **When does a node forget a delete?** It forgets the deleted _key_ after 65,536 further deletes, as the last row
  * says. It still recognizes a deleted _write_ after that, if its version vector covers the write, and the write is not
  * later than its _watermark_, which is the time of the latest removed tombstone (`deletedWrite.ts`). So a deleted value
- * can return to this node only in two cases:
+ * can return to this node only in three cases:
  *
  * - The node has forgotten the key, and its vector does not cover the deleted write. For example, the node has never
  *   received that write.
  * - The node has lost its records, because its process has restarted without a durable store. Its first sync then
  *   brings the tombstones, the vector and the watermark of a member, but not the remembered deletes.
+ * - The delete comes from a clock that was far ahead. Any write can replace such a tombstone (`incomingWrite.ts`).
  *
  * `tombstoneCollector.ts` makes the transitions that remove an entry, and explains why they are safe.
  *
