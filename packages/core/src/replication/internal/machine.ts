@@ -334,7 +334,6 @@ export class ReplicaMachine implements Machine<Message> {
     const wasBehind = isFirst && isNew && clocks.latest > clocks.own
     if (clock.isRefused || wasBehind) this.#rewriteTimestamps()
     else if (isMoved(latest, clocks.latest)) this.#antiEntropy.sendSummaries()
-    for (const { collection } of this.#drivers.values()) collection.correctWatermark()
   }
 
   /** Writes this node's entries again with corrected times, after its clock was found to be wrong. */

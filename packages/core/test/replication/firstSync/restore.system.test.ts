@@ -331,11 +331,11 @@ it("a node that has fetched an entry from the future under the name of its write
   expect(seen).toEqual({ before: [1, 1, 1], after: [0, 0, 0] })
 })
 
-it("a new node becomes ready, although its source has adopted a watermark from a clock that was ahead", () => {
+it("a new node waits until the time of a watermark that its source has adopted from a clock that was ahead", () => {
   const ready = Simulation.runUnsafe(
     { nodes: 2, layer: Pages.layer, gossip: { seeds: ["n0", "n1"] } },
     Effect.fnUntraced(function*(sim) {
-      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "1 hour")))
+      yield* sim.inject(sim.running().map((name) => Fault.clockJump(name, "10 minutes")))
       yield* sim.advance("20 seconds")
       yield* sim.on("n0", Pages.use((pages) => Effect.andThen(pages.set("home", "hello"), pages.delete("home"))))
       yield* sim.advance("2 minutes")
@@ -343,14 +343,16 @@ it("a new node becomes ready, although its source has adopted a watermark from a
       yield* Effect.andThen(sim.stop("n1"), sim.start("n1"))
       yield* sim.advance("10 seconds")
       yield* sim.stop("n0")
-      yield* sim.inject(Fault.clockJump("n1", "-1 hour"))
+      yield* sim.inject(Fault.clockJump("n1", "-10 minutes"))
       yield* sim.advance("10 seconds")
       yield* sim.join("late")
       yield* sim.advance("30 seconds")
-      return yield* isReady(sim, "late")
+      const before = yield* isReady(sim, "late")
+      yield* sim.advance("10 minutes")
+      return { before, after: yield* isReady(sim, "late") }
     })
   )
-  expect(ready).toBe(true)
+  expect(ready).toEqual({ before: false, after: true })
 })
 
 it("a node pauses between the downloads of a CRDT that it cannot read", () => {
@@ -405,7 +407,7 @@ it("a node whose clock is behind serves its first read, although it has waited l
   expect(size).toBe(1)
 })
 
-it("a delete after a clock correction wins, although its node has adopted a watermark from the future", () => {
+it("a watermark from the future delays the repair after a partition, but loses no delete", () => {
   const names = ["n0", "n1", "n2"]
   const seen = Simulation.runUnsafe(
     { nodes: 3, layer: Pages.layer, gossip: { seeds: names } },
@@ -426,7 +428,8 @@ it("a delete after a clock correction wins, although its node has adopted a wate
       yield* sim.on("n0", Pages.use((pages) => pages.set("home", "hello")))
       yield* sim.advance("20 seconds")
       yield* sim.on("n1", Pages.use((pages) => pages.delete("home")))
-      yield* sim.advance("2 minutes")
+      // the nodes refuse each other's watermark until its time has come
+      yield* sim.advance("65 minutes")
       return yield* sizes(sim)
     })
   )

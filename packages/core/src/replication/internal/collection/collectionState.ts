@@ -233,17 +233,6 @@ export abstract class CollectionState {
   }
 
   /**
-   * Corrects a watermark that this node has adopted while the clocks were ahead, because each peer would refuse it. The
-   * clock does not follow a watermark, so the node's own writes have correct times, and stay as they are.
-   */
-  correctWatermark(): void {
-    const { clock } = this.context
-    if (!clock.members.isKnown || !clock.isWrong(this.tombstones.watermark)) return
-    this.writes.lower(clock.maxTime, atMillis(clock.now))
-    this.tombstones.rewriteTimestamps(0)
-  }
-
-  /**
    * Returns the write to watch when the application waits for `write` to become stable. The result is `write` itself,
    * unless {@link CollectionState.rewriteTimestamps} has changed its time.
    */
