@@ -137,12 +137,12 @@ describe("a collection", () => {
       }))
   )
 
-  it("has no entries and refuses writes once it is closed, also after a defect", () =>
+  it("refuses reads and writes once it is closed, also after a defect", () =>
     run(Effect.fnUntraced(function*({ close, defect, openWithEntry, sim }) {
       const numbers = yield* openWithEntry
       yield* close
       yield* Effect.andThen(defect, sim.advance("5 seconds"))
       assert.strictEqual(yield* failureOf(numbers.set(2, 2)), "CollectionClosed")
-      assert.deepStrictEqual(yield* numbers.entries, [])
+      assert.strictEqual(yield* failureOf(numbers.entries), "CollectionClosed")
     })))
 })
