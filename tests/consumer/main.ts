@@ -11,6 +11,7 @@ import { findFiles, hasAddOns } from "../support/layout.ts"
 import { root, run } from "../support/processes.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
+import * as ForgedCertificates from "./forgedCertificates.ts"
 import { parseReadme } from "./readmes.ts"
 import {
   checkProductionInstall,
@@ -79,6 +80,10 @@ const program = Effect.gen(function*() {
   yield* step(
     `${runtimes.map(({ name }) => name).join(", ")} formed one cluster, and saw each other leave and return`,
     Cluster.run(Path.join(library.folder, "main.ts"), tools.folder, runtimes)
+  )
+  yield* step(
+    "Node.js and Bun refused forged certificates, and TLS did not start on Deno",
+    ForgedCertificates.check(library.folder, runtimes)
   )
   yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
   yield* checkWithPnpm(pnpm, mainReadme.programs.get("main.ts")!)

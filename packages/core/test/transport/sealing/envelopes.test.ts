@@ -26,7 +26,7 @@ const makePair = (skew = 0, primitives = cipher) => {
   }
   const challengeAt = (now: number) => receiver.challenge(sendAt(now).series, addressOf(0))!
   const proveAt = (now: number, cookie = challengeAt(now)) => receiver.prove(sendAt(now, "control"), cookie)
-  return { time, receiver, sendAt, challengeAt, proveAt }
+  return { time, sender, receiver, sendAt, challengeAt, proveAt }
 }
 
 describe("a series", () => {
@@ -47,6 +47,17 @@ describe("a series", () => {
       assert.strictEqual(sendAt(100).series === series, isSame)
     }
   )
+
+  it("gets different session ids in two copies of a snapshot whose clocks have jumped", () => {
+    const laterKey = makeKey(new Uint8Array(32).fill(1))
+    const idsAfterJump = (seconds: number) => {
+      const { sendAt, sender, time } = makePair()
+      sendAt(0)
+      time.skew = seconds
+      return [key, laterKey].map((one) => sender.seal(one, "data", new Uint8Array(0)).subarray(2, 10).join())
+    }
+    assert.strictEqual(new Set([...idsAfterJump(3600), ...idsAfterJump(7200)]).size, 4)
+  })
 
   it("ends before its timestamp wraps", () => {
     const { sendAt, time } = makePair(Math.floor(2 ** 48 / 1e6) - 1_000_000)

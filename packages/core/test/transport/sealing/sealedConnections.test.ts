@@ -110,6 +110,13 @@ describe("a handshake", () => {
     assert.lengthOf(server.accepted, 1)
   })
 
+  test("with an HTTP server names the wrong port, and reports no forged traffic", function*() {
+    const { client, connecting, toClient } = yield* intercept()
+    yield* toClient.write("HTTP/1.1 400 Bad Request")
+    assert.include((yield* Effect.flip(Fiber.join(connecting))).message, "wrong port")
+    assert.deepStrictEqual(client.refusals, [])
+  })
+
   for (
     const [name, reason, forge] of [
       ["a refusal of the key", "UnknownKey", () => Uint8Array.of(0xe7, 1)],
