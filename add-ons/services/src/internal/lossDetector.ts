@@ -86,7 +86,7 @@ export class LossDetector {
   #hasMissed = false
 
   /**
-   * Whether a batch or a loss may date from before the join, so that values which other nodes have stored are still
+   * Whether a missed batch may date from before the join, so that values which other nodes have stored are still
    * fresh. This ends with the first lost sender, because that sender may have changed any value without telling a node.
    */
   isNew(now: number): boolean {
