@@ -66,3 +66,15 @@ describe("the shared port of `dev`", () => {
     assert.deepStrictEqual(hosts, [host, host, "::1"])
   })
 })
+
+it.each(["http://127.0.0.1:3000", "http://[::1]:3000/app/"])("finds %s in plain and JSON log lines", (url) => {
+  const lines = [
+    `Listening on ${url}`,
+    `Listening on ${url}.`,
+    `ready (listening on ${url}), pid 7`,
+    `{ message: 'Listening on ${url}' }`,
+    JSON.stringify({ msg: `Server listening at ${url}`, level: 30 }),
+    JSON.stringify({ msg: `Listening on ${url}\nready` })
+  ]
+  for (const line of lines) assert.strictEqual(SharedPort.linkIn(line), url)
+})

@@ -57,7 +57,9 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
     ({ document: a }, { document: b }) => a.name === b.name && a.address === b.address && a.startedAt === b.startedAt
   )
   if (answers.length > 0) return { answers, errors }
-  return yield* toFailure(results.find(Result.isFailure)!.failure)
+  // Report a target that has an address, because its error, such as a wrong token, is the one that the user must repair.
+  const attempted = results.filter((_, index) => asked[index]!._tag !== "Unresolved")
+  return yield* toFailure(attempted.find(Result.isFailure)!.failure)
 })
 
 /**
@@ -93,7 +95,10 @@ const withNames = (silent: ReadonlyArray<Overview.Silent>, reports: ReadonlyArra
   return Arr.dedupeWith(named, (a, b) => a.name === b.name)
 }
 
-/** Asks each target. Members that are not among the targets are asked through a node that knows them. */
+/**
+ * Asks each target. Members that are not among the targets are asked through a node that knows them. A member that is
+ * silent for one relay is not asked through another.
+ */
 export const gather = Effect.fnUntraced(function*(source: Source) {
   const { answers, errors } = yield* askAll(source)
   const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)

@@ -32,7 +32,7 @@ export interface Request<A> {
   readonly maxSize?: number
 }
 
-const optionsOf = (target: Target, path: string) => {
+const optionsOf = (target: Exclude<Target, { readonly _tag: "Unresolved" }>, path: string) => {
   if (target._tag === "Local") return { socketPath: target.socket, path }
   const { address, token, url } = target
   return {
@@ -47,6 +47,7 @@ const optionsOf = (target: Target, path: string) => {
 const exchange = (target: Target, { maxSize = 4, method, path }: Request<unknown>) =>
   Effect.callback<{ readonly status: number; readonly body: string }, RequestError>((resume, signal) => {
     const fail = (problem: string) => resume(Effect.fail(new RequestError({ target: target.name, problem })))
+    if (target._tag === "Unresolved") return fail("its name has no address")
     const onError = ({ code, message }: NodeJS.ErrnoException) =>
       fail(code === "ECONNREFUSED" ? "nothing listens there" : `the request has failed: ${message}`)
     const onResponse = (response: Http.IncomingMessage) => {

@@ -20,7 +20,14 @@ const maxConnections = 10_000
 
 const socketOptions = { allowHalfOpen: true, noDelay: true }
 
-/** Returns the host and port of a URL that a process has printed, as in "Listening on http://localhost:3000". */
+/**
+ * Returns the URL in a log line such as "Listening on http://localhost:3000.", without the punctuation after it. A quote
+ * or a backslash also ends the URL, because the line may be JSON.
+ */
+export const linkIn = (line: string): string | undefined =>
+  /listening (?:on|at) (https?:\/\/[^\s"'\\]*[\w/])/i.exec(line)?.[1]
+
+/** Returns the host and port of a URL that a process has printed. */
 export const targetOf = (link: string): Target | undefined => {
   if (!URL.canParse(link)) return undefined
   const { hostname, port } = new URL(link)
