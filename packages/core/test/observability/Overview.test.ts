@@ -127,6 +127,18 @@ describe("Overview.compare", () => {
     assert.deepStrictEqual(diagnose({ a: { members } }, silent), [])
   })
 
+  it.each([2000, 10_500])(
+    "names an old, silent member that is new only to a node with an uptime of %i ms",
+    (uptime) => {
+      const silent = [{ name: "d", reason: "timeout" }]
+      const members = ["a", "b", "c", "d"].map((name) => member(name))
+      const newNode = { ...recently("Joined", "d"), members, startedAt: now - uptime }
+      assert.deepStrictEqual(diagnose({ a: newNode, b: { members } }, silent), ["Silent d"])
+      // If no older node has heard of the member yet, the member is new too.
+      assert.deepStrictEqual(diagnose({ a: newNode }, silent), [])
+    }
+  )
+
   it("finds an item that two nodes claim", () => {
     assert.deepStrictEqual(diagnose({ a: claiming("1", "2"), b: claiming("2", "3") }), ["SeatSoldTwice a b"])
     assert.deepStrictEqual(diagnose({ a: claiming("1", "1"), b: claiming("3") }), [])
