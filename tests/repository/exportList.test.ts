@@ -75,8 +75,9 @@ it("exports.txt lists all exports. If a change is intended, run `pnpm test expor
 
 it("each module is either stable according to the changelog, or has the tag `@stability unstable`", () => {
   const [, table = ""] = /\| the centre +\|([^]*?)\n\n/.exec(read("CHANGELOG.md")) ?? []
-  const rows = hasAddOns ? table : table.replace(/^\| leases .*$/m, "")
-  const promised = Array.from(rows.matchAll(/`(\w+)`/g), ([, name]) => name)
+  const [, leases = ""] = /\nLeases are an add-on,([^]*?)\n\n/.exec(read("CHANGELOG.md")) ?? []
+  const lists = hasAddOns ? table + leases : table
+  const promised = Array.from(lists.matchAll(/`(\w+)`/g), ([, name]) => name)
   const firstComment = (file: string) => read(file).split("*/")[0]!
   const untagged = entries
     .filter(({ file }) => !file.endsWith("/index.ts") && !firstComment(file).includes("@stability unstable"))

@@ -6,13 +6,16 @@
  * For example, after increments of 5, 1 and 2, a replica has the anchor 5 under dot 1, and the total 8 under dot 3.
  *
  * Anchors are needed for *retirement*, which saves space: it replaces the totals of all replicas that have started
- * before some time with their sum. The sum is stored under the anchor of the oldest replica. Every retirement includes
+ * before some time with their sum. The sum is stored under the anchor of the oldest replica. A retirement includes
  * the oldest replica, so two concurrent retirements store their sums under the same dot, and a merge keeps the larger
  * sum. For example, replica A has the total 8, and the younger replica B has 4. One node retires only A, and stores 8
  * under the anchor of A. Another node retires both, and stores 12 there. The merge keeps 12.
  *
  * The sum would not be safe under a dot that is not an anchor, such as dot 3 in the first example. If a later increment
  * of that replica arrived after the retirement, the increment would replace dot 3, and so remove the whole sum.
+ *
+ * Two retirements agree on the anchor only if both nodes see the same oldest replica. For a counter in an `ORMap`, this
+ * can fail after a partition of more than twice the `retention`, and the merge can then erase the whole counter.
  *
  * @pure
  */

@@ -16,6 +16,9 @@
  *    If the waiting messages of all topics exceed `maxQueuedBytes`, further calls on this topic fail with
  *    `PublishQueueFull` (`publishQueue.ts`).
  *
+ * Rule 2 has one exception. Under low load, `machine.ts` sends the first message of a turn of the event loop at once,
+ * and opens a batch for the further messages of that turn without asking `whyWait` again.
+ *
  * ## The states of a member
  *
  * A short delay of one member should not cost it any messages, but a member that stays slow must not slow the others
