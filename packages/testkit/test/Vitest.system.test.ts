@@ -32,10 +32,10 @@ const run = (name?: string, replay?: string) => runFile("failing.test.ts", name,
 
 describe("the report of a failed simulation", () => {
   // run all failing tests in one process, which is faster
-  const { failures: [assertion, testClock, search], output } = run()
+  const { failures: [assertion, testClock, search, inSuite], output } = run()
 
   it("a skipped simulation does not run", () => {
-    assert.match(output, /Tests +3 failed \| 1 skipped/)
+    assert.match(output, /Tests +4 failed \| 1 skipped/)
   })
 
   it("the report contains the error, the seed, the faults, a replay command and a timeline", () => {
@@ -71,6 +71,18 @@ describe("the report of a failed simulation", () => {
     assert.notInclude(again!.report, "smallest schedule")
     assert.strictEqual(again!.replay?.[1], replay![1])
     assert.include(run("a failing search", "{\"seed\":1,\"faults\":[]}").output, "1 passed")
+  })
+
+  it("the replay command runs a test inside `describe`, and no other test", ({ onTestFinished }) => {
+    const directory = mkdtempSync(join(tmpdir(), "gossip-vitest-"))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const command = inSuite!.replay![0].replace("replay: ", "")
+    const { output } = runSync("sh", ["-c", `PATH="$BIN:$PATH"; ${command} --root "$FIXTURES"`], {
+      cwd: directory,
+      env: { BIN: join(root, "node_modules/.bin"), FIXTURES: join(import.meta.dirname, "fixtures") }
+    })
+    assert.include(output, "the cart is lost")
+    assert.match(output, /Tests +1 failed \| 4 skipped/)
   })
 
   it("the report explains what is wrong with an invalid replay token", () => {

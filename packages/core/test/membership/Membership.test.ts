@@ -31,9 +31,10 @@ const behaviour = <E>(
   program: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) => {
   it(`${name} (virtual time)`, () => Simulation.runUnsafe({ seed: name, ...options, atMost: "2 days" }, program))
+  const { link, ...nodeOptions } = options
   it.effect(`${name} (TestClock)`, () =>
-    Effect.flatMap(Simulation.make({ seed: name, ...options }), program).pipe(
-      Effect.provide(SimulatedNetwork.layer({ seed: name, link: options.link }))
+    Effect.flatMap(Simulation.make({ seed: name, ...nodeOptions }), program).pipe(
+      Effect.provide(SimulatedNetwork.layer({ seed: name, link }))
     ))
 }
 

@@ -14,7 +14,7 @@ export interface Run {
   /** The time between two checks. */
   readonly interval: number
   readonly hasStartedNode: boolean
-  /** The option `faults`, with the time at which each fault was due. */
+  /** The option `faults` and the injected faults that the run had to heal, with the time at which each was due. */
   readonly faults: ReadonlyArray<{ readonly fault: Fault; readonly dueAt: number }>
   /** The time at which the program and all faults had ended, and the run healed the network. */
   readonly healedAt: number

@@ -5,15 +5,14 @@
 import * as Gossip from "@effect-gossip/core/Gossip"
 import { findUnknown } from "@effect-gossip/core/internal/testing"
 import * as Effect from "effect/Effect"
-import type { ProgramOptions, RunOptions } from "../../Simulation.ts"
+import type { Options, ProgramOptions, RunOptions } from "../../Simulation.ts"
 import { findUnknownOption, type UnknownOption, unknownOption } from "../optionNames.ts"
 import { InvalidOption, SimulationError } from "./errors.ts"
 
-/** The options of all ways to run a simulation, so that a search and its replay can share one object. */
-const simulationOptions = {
+/** The options of `Simulation.make`. */
+const makeOptions = {
   nodes: true,
   seed: true,
-  link: true,
   gossip: true,
   parts: true,
   layer: true,
@@ -22,7 +21,13 @@ const simulationOptions = {
   start: true,
   allowDefects: true,
   minimumLogLevel: true,
-  trace: true,
+  trace: true
+} satisfies Record<Exclude<keyof Options, "link">, true>
+
+/** The options of all ways to run a simulation, so that a search and its replay can share one object. */
+const simulationOptions = {
+  ...makeOptions,
+  link: true,
   faults: true,
   invariants: true,
   checkEvery: true,
@@ -45,6 +50,17 @@ export const checkOptions = (options: object, known: object): Effect.Effect<void
 }
 
 export const checkSimulationOptions = (options: object) => checkOptions(options, simulationOptions)
+
+/** Refuses the options that only a run or a search applies, because `Simulation.make` would ignore them. */
+export const checkMakeOptions = (options: object): Effect.Effect<void, SimulationError> => {
+  for (const [option, value] of Object.entries(options)) {
+    const isIgnored = option in simulationOptions && !(option in makeOptions)
+    if (!isIgnored || value === undefined) continue
+    const advice = option === "link" ? "Pass it to `SimulatedNetwork.layer`" : "Use `it.simulation` or `Simulation.run`"
+    return refuse({ option, problem: `\`Simulation.make\` does not apply this option. ${advice}` })
+  }
+  return Effect.void
+}
 
 /** Checks the value of the option `gossip` for one node. */
 export const checkGossipOptions = (options: object): Effect.Effect<void, SimulationError> => {

@@ -98,7 +98,7 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       const { writing } = yield* fill(end, fixture)
       yield* end.release
       assert.strictEqual((yield* peer.readToEnd).code, 1000)
-      yield* waitFor("write", Fiber.await(writing))
+      yield* waitFor("write", Effect.ignore(Fiber.join(writing)))
     }))
 
   test("a reset fails reads and writes at both ends with the code 1006", (fixture) =>

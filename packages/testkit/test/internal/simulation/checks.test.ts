@@ -52,6 +52,11 @@ describe("the end of a run", () => {
     assert.strictEqual(endOf(40_000), 46_000)
   })
 
+  it("counts `within` from the end of the first start", () => {
+    const layer = Layer.effectDiscard(Effect.sleep("8 seconds"))
+    assert.match(outcomeOf({ layer, invariants: [neverHolds] }), /is violated after 38(\.\d+)? s/)
+  })
+
   it("counts `within` from the end of a slow restart", () => {
     const layer = onRestart(Effect.sleep("5 seconds"))
     assert.match(
@@ -166,6 +171,15 @@ describe("a run that would check nothing", () => {
     const options = { invariants: [holds], faults: [Fault.partition(["n1"], { at: "1 second" })] }
     assert.match(outcomeOf(options), /^invalid fault: the Partition at 1 s has ended at once/)
     assert.strictEqual(outcomeOf(options, (sim) => sim.advance("2 seconds")), "passed")
+  })
+
+  it("fails if an injected fault ends at the moment at which it begins, unless the test cancels it", () => {
+    const options = { invariants: [holds] }
+    const fault = Fault.partition(["n1"], { at: "1 second" })
+    assert.include(outcomeOf(options, (sim) => sim.inject(fault)), "the Partition at 1 s has ended at once")
+    assert.include(outcomeOf(options, (sim) => sim.partition(["n1"])), "has ended at once")
+    assert.strictEqual(outcomeOf(options, (sim) => Effect.andThen(sim.inject(fault), sim.advance(2000))), "passed")
+    assert.strictEqual(outcomeOf(options, (sim) => Effect.andThen(sim.inject(fault), sim.heal)), "passed")
   })
 
   it("does not drop the program of a search whose options it shares", () => {

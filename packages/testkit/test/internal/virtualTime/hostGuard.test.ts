@@ -3,6 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
+import * as Data from "effect/Data"
 import * as DateTime from "effect/DateTime"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -14,6 +15,7 @@ import * as MutableHashMap from "effect/MutableHashMap"
 import * as Random from "effect/Random"
 import * as Reactivity from "effect/reactivity/Reactivity"
 import * as Scheduler from "effect/Scheduler"
+import * as Schema from "effect/Schema"
 import * as VirtualTime from "../../../src/VirtualTime.ts"
 
 /** Returns the name of the forbidden API that made a run fail, or `undefined`. */
@@ -204,6 +206,26 @@ describe("Calls that are allowed in virtual time", () => {
       return MutableHashMap.has(MutableHashMap.make([{ f }, 1]), { f })
     }
     assert.deepStrictEqual(run(program), Exit.succeed(true))
+  })
+
+  it("instances of a class are allowed as keys, and their order does not depend on the seed", () => {
+    const program = Effect.sync(() => {
+      // Each run defines new methods, so that Effect has not cached their hashes.
+      class User extends Schema.Class<User>("User")({ id: Schema.Int }) {
+        describe() {
+          return `user ${this.id}`
+        }
+      }
+      class Order extends Data.Class<{ readonly id: number }> {
+        describe() {
+          return `order ${this.id}`
+        }
+      }
+      const keys = HashSet.fromIterable(Arr.range(1, 10).flatMap((id) => [new User({ id }), new Order({ id })]))
+      assert.isTrue(HashSet.has(keys, new User({ id: 1 })))
+      return Array.from(keys, (key) => key.describe())
+    })
+    assert.deepStrictEqual(VirtualTime.runUnsafe(program, { seed: 1 }), VirtualTime.runUnsafe(program, { seed: 2 }))
   })
 
   it.each([1, 40])("a failure with a failing finalizer, %i traced functions deep", (depth) => {
