@@ -52,8 +52,14 @@ const atMost = "1 hour"
 export const run = Effect.fnUntraced(function*<A, E, R, R2>(
   sim: Simulation<R>,
   makeCall: (index: number) => Effect.Effect<A, E, R2>,
-  { calls: count = 100, endsWithin = "2 minutes", every = "250 millis" }: WorkloadOptions = {}
+  { calls: count = 100, endsWithin = "2 minutes", every = "250 millis", ...others }: WorkloadOptions = {}
 ) {
+  const [unknown] = Object.keys(others)
+  if (unknown !== undefined) {
+    const problem = "`workload` does not know this option. Known: calls, every, endsWithin"
+    return yield* new SimulationError({ reason: new InvalidOption({ option: unknown, problem }) })
+  }
+
   // Without calls, each assertion about the outcomes would hold.
   if (!Number.isSafeInteger(count) || count < 1) {
     const problem = `expected a whole number from 1 on, received ${count}`

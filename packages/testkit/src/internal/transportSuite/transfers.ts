@@ -2,6 +2,7 @@
 import { assert } from "@effect/vitest"
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { CloseEvent } from "effect/socket/Socket"
 import { codeOf, connectedPair, type End } from "./ends.ts"
@@ -98,7 +99,9 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       const { writing } = yield* fill(end, fixture)
       yield* end.release
       assert.strictEqual((yield* peer.readToEnd).code, 1000)
-      yield* waitFor("write", Effect.ignore(Fiber.join(writing)))
+      // The waiting write may succeed or fail, but it must not have a defect.
+      const exit = yield* waitFor("write", Fiber.await(writing))
+      if (Exit.hasDies(exit)) yield* exit
     }))
 
   test("a reset fails reads and writes at both ends with the code 1006", (fixture) =>
