@@ -13,16 +13,19 @@ datagrams((name, test) => {
   it("the suite refuses a transport whose `send` throws for an unused address", () => {
     let index = 0
     const open = () =>
-      Effect.map(Layer.build(MemoryTransport.layer({ address: `10.0.0.${++index}:1` })), (services) => {
-        const transport = Context.get(services, Transport.Transport)
-        return peer({
-          ...transport,
-          send: (to, bytes) => {
-            if (to === unreachable) throw new TypeError("no such peer")
-            return transport.send(to, bytes)
-          }
-        })
-      })
+      Effect.map(
+        Layer.build(MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${++index}:1`) })),
+        (services) => {
+          const transport = Context.get(services, Transport.Transport)
+          return peer({
+            ...transport,
+            send: (to, bytes) => {
+              if (to === unreachable) throw new TypeError("no such peer")
+              return transport.send(to, bytes)
+            }
+          })
+        }
+      )
     const program = test({ open, unreachable, settle: Effect.sleep(100) } as unknown as Fixture)
     const exit = VirtualTime.run(program.pipe(Effect.scoped, Effect.provide(MemoryTransport.layerNetwork)))
     assert.include(String(exit), "no such peer")
