@@ -1,4 +1,5 @@
 import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
 import { Carts, fill, protocols, run, schemas, size } from "../membership/cluster/deploys.ts"
@@ -69,8 +70,10 @@ describe("a leaving node", () => {
   const deaths = [
     { fault: "partition", age: 27, wait: 20, errors: 1 },
     { fault: "partition", age: 70, wait: 0, errors: 1 },
-    { fault: "crash", age: 27, wait: 0, errors: 0 }
-  ]
+    // a machine without power does not answer, so the node cannot tell a crash from a partition
+    { fault: "crash", age: 27, wait: 20, errors: 1 },
+    { fault: "kill", age: 27, wait: 0, errors: 0 }
+  ] as const
   for (const { age, errors, fault, wait } of deaths) {
     it(`logs ${errors} errors, and waits ${wait} s, if its only peer is dead ${age} s after a ${fault}`, () =>
       run(
@@ -78,7 +81,7 @@ describe("a leaving node", () => {
         Effect.fnUntraced(function*(sim, lines) {
           yield* sim.on("n0", fill(3))
           yield* sim.advance("3 seconds")
-          yield* fault === "crash" ? sim.crash("n1") : Effect.asVoid(sim.partition(["n1"]))
+          yield* fault === "partition" ? Effect.asVoid(sim.partition(["n1"])) : sim[fault]("n1")
           yield* sim.advance(age * 1000)
           yield* sim.stop("n0")
           assert.strictEqual(Math.floor(sim.now() / 1000), 3 + age + wait)
@@ -120,6 +123,23 @@ describe("a leaving node", () => {
         yield* sim.advance("3 seconds")
         yield* sim.on("n0", Effect.andThen(fill(60, 50_000), Membership.Membership.use(({ leave }) => leave)))
         assert.strictEqual(yield* sim.on("n1", size), 60)
+      })
+    ))
+
+  it("counts as dead if it crashes in its handoff, and its peers agree on the data that has arrived", () =>
+    run(
+      { nodes: 3, layer, link },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("3 seconds")
+        yield* sim.on("n0", fill(60, 50_000))
+        yield* sim.inject(Fault.crash("n0", { at: "1 second" }))
+        yield* sim.stop("n0")
+        yield* sim.advance("1 minute")
+        assert.strictEqual((yield* sim.members("n1")).find(({ id }) => id === "n0")?.status, "Dead")
+        const arrived = yield* sim.on("n1", size)
+        assert.isAbove(arrived, 0)
+        assert.isBelow(arrived, 60)
+        assert.strictEqual(yield* sim.on("n2", size), arrived)
       })
     ))
 

@@ -12,6 +12,9 @@ import * as Schema from "effect/Schema"
 
 class Routes extends ReplicatedMap.Service<Routes>()("Routes", { key: Schema.String, value: Schema.String }) {}
 
+// A seed without power looks like a seed behind a partition, so the nodes wait 30 s for its data.
+const atMost = "35 seconds"
+
 describe("nodes with a durable store", () => {
   for (
     const [protocol, layer] of [
@@ -32,7 +35,7 @@ describe("nodes with a durable store", () => {
           for (const { name } of sim.nodes) yield* sim.crash(name)
           yield* sim.advance("1 minute")
           for (const { name } of sim.nodes.slice(1)) yield* sim.start(name)
-          yield* sim.until(sim.isAgreed, { atMost: "30 seconds", every: "100 millis" })
+          yield* sim.until(sim.isAgreed, { atMost, every: "100 millis" })
         }))
     })
   }
@@ -50,7 +53,7 @@ describe("nodes with a durable store", () => {
         for (const name of ["n1", "n2"]) assert.isAbove((yield* sim.disk(name)).counters().failedWrites, 0)
         yield* sim.start("n1")
         yield* sim.start("n2")
-        yield* sim.until(sim.isAgreed, { atMost: "30 seconds", every: "100 millis" })
+        yield* sim.until(sim.isAgreed, { atMost, every: "100 millis" })
       }))
   })
 })

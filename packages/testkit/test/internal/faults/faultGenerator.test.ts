@@ -7,6 +7,20 @@ import { varySeed } from "../../../src/internal/seedPrefix.ts"
 
 const schedules = Fault.arbitraryUnsafe(["n0", "n1", "n2", "n3"])
 
+it.effect("the first schedules of many seeds spread over the allowed times and durations", () =>
+  Effect.gen(function*() {
+    const faults: Array<Fault.Fault> = []
+    for (let seed = 0; seed < 200; seed++) {
+      yield* Arbitrary.checkEffect(schedules, (schedule) => {
+        faults.push(...schedule)
+        return true
+      }, { seed: varySeed(seed), runs: 1, size: 100 })
+    }
+    const spans = faults.flatMap((fault) => "for" in fault && fault.for !== undefined ? [fault.for] : [])
+    assert.isBelow(faults.filter(({ at }) => at < 5020 || at > 59_980).length / faults.length, 0.15)
+    assert.isBelow(spans.filter((span) => span < 120).length / spans.length, 0.1)
+  }))
+
 describe("shrinking a schedule", () => {
   it.effect("shrinking terminates for every schedule", () =>
     Effect.gen(function*() {
