@@ -39,12 +39,13 @@ export const cluster = ({ layer }: Version) => ({
   checkEvery: "200 millis" as const
 })
 
-/** Bounds of the random faults. The faults start after the first election. */
+/** Bounds of the random faults. They start after the first election, and last long enough to cause a new one. */
 export const bounds: Fault.Bounds = {
   kinds: ["Crash", "Pause", "ClockJump", "ClockDrift", "Partition", "OneWayPartition", "Link"],
   maxFaults: 4,
   from: "16 seconds",
   within: "40 seconds",
+  shortest: "5 seconds",
   longest: "20 seconds"
 }
 

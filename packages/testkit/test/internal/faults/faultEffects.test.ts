@@ -9,71 +9,71 @@ const slowStop = (time: Duration.Input) => Layer.effectDiscard(Effect.addFinaliz
 const readsAtStart = Layer.effectDiscard(Effect.flatMap(SimulatedStore.link("db"), (link) => link(Effect.void, String)))
 
 it("a crash hits a node that is stopping", () => {
-Simulation.runUnsafe({ nodes: 3, layer: slowStop("10 seconds") }, (sim) => Effect.gen(function*() {
-  yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
-  yield* sim.inject(Fault.crash("n1", { at: "2 seconds" }))
-  yield* sim.stop("n1")
-  yield* sim.advance("1 minute")
-  assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Dead")
-}))
+  Simulation.runUnsafe({ nodes: 3, layer: slowStop("10 seconds") }, (sim) => Effect.gen(function*() {
+    yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
+    yield* sim.inject(Fault.crash("n1", { at: "2 seconds" }))
+    yield* sim.stop("n1")
+    yield* sim.advance("1 minute")
+    assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Dead")
+  }))
 })
 
 it("a deploy goes on when it has killed a process", () => {
-Simulation.runUnsafe({ nodes: 2, layer: slowStop("5 minutes") }, (sim) => Effect.gen(function*() {
-  yield* sim.perform(Operation.rollingDeploy({}))
-  assert.isBelow(sim.now(), 120_000)
-}))
+  Simulation.runUnsafe({ nodes: 2, layer: slowStop("5 minutes") }, (sim) => Effect.gen(function*() {
+    yield* sim.perform(Operation.rollingDeploy({}))
+    assert.isBelow(sim.now(), 120_000)
+  }))
 })
 
 it("`heal` cancels a scheduled crash", () => {
-Simulation.runUnsafe({ nodes: 3, layer: slowStart }, (sim) => Effect.gen(function*() {
-  yield* sim.inject([Fault.crash("n1", { for: "1 minute" }), Fault.crash("n2", { at: "2 seconds" })])
-  yield* sim.heal
-  assert.deepStrictEqual(sim.running(), ["n0", "n1", "n2"])
-}))
+  Simulation.runUnsafe({ nodes: 3, layer: slowStart }, (sim) => Effect.gen(function*() {
+    yield* sim.inject([Fault.crash("n1", { for: "1 minute" }), Fault.crash("n2", { at: "2 seconds" })])
+    yield* sim.heal
+    assert.deepStrictEqual(sim.running(), ["n0", "n1", "n2"])
+  }))
 })
 
 it("`heal` ends an outage for which a restart waits", () => {
-Simulation.runUnsafe({ nodes: 2, layer: readsAtStart }, (sim) => Effect.gen(function*() {
-  yield* sim.inject([Fault.crash("n1", { for: "1 minute" }), Fault.storeOutage()])
-  yield* sim.heal
-}))
+  Simulation.runUnsafe({ nodes: 2, layer: readsAtStart }, (sim) => Effect.gen(function*() {
+    yield* sim.inject([Fault.crash("n1", { for: "1 minute" }), Fault.storeOutage()])
+    yield* sim.heal
+  }))
 })
 
 it("a machine without power does not answer a SYN", () => {
-Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
-  yield* sim.crash("n0")
-  const transport = yield* sim.network.open({ address: Address.fromStringUnsafe("10.9.9.9:1") })
-  const before = sim.now()
-  yield* Effect.exit(transport.connect(sim.nodes[0]!.address))
-  assert.isAbove(sim.now() - before, 1000)
-}))
+  Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
+    yield* sim.crash("n0")
+    const transport = yield* sim.network.open({ address: Address.fromStringUnsafe("10.9.9.9:1") })
+    const before = sim.now()
+    yield* Effect.exit(transport.connect(sim.nodes[0]!.address))
+    assert.isAbove(sim.now() - before, 1000)
+  }))
 })
 
 it("a full disk is still full after a disk fault", () => {
-Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
-  yield* (yield* sim.disk("n0")).setFaults({ full: true })
-  yield* sim.inject(Fault.disk("n0", { reads: 1, for: 100 }))
-  yield* sim.advance(200)
-  const exit = yield* Effect.exit(sim.on("n0", KeyValueStore.use((store) => store.set("a", "b"))))
-  assert.strictEqual(exit._tag, "Failure")
-}))
+  Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
+    yield* (yield* sim.disk("n0")).setFaults({ full: true })
+    yield* sim.inject(Fault.disk("n0", { reads: 1, for: 100 }))
+    yield* sim.advance(200)
+    const exit = yield* Effect.exit(sim.on("n0", KeyValueStore.use((store) => store.set("a", "b"))))
+    assert.strictEqual(exit._tag, "Failure")
+  }))
 })
 
 it("a pause hits a node that is stopping", () => {
-Simulation.runUnsafe({ nodes: 1, layer: slowStop("2 seconds") }, (sim) => Effect.gen(function*() {
-  yield* sim.inject(Fault.pause("n0", { at: "1 second", for: "9 seconds" }))
-  yield* sim.stop("n0")
-  assert.isAtLeast(sim.now(), 10_000)
-}))
+  Simulation.runUnsafe({ nodes: 1, layer: slowStop("2 seconds") }, (sim) => Effect.gen(function*() {
+    yield* sim.inject(Fault.pause("n0", { at: "1 second", for: "9 seconds" }))
+    yield* sim.stop("n0")
+    assert.isAtLeast(sim.now(), 10_000)
+  }))
 })
 
 it("a crash hits the successor in a deploy with a surge", () => {
-Simulation.runUnsafe({ nodes: 1, layer: slowStop("20 seconds") }, (sim) => Effect.gen(function*() {
-  yield* sim.inject(Fault.crash("n0", { at: "15 seconds", for: "1 second" }))
-  yield* sim.perform(Operation.rollingDeploy({ names: "new", surge: 1 }))
-  assert.strictEqual(sim.lifeOf("n0.1"), 2)
-}))
+  Simulation.runUnsafe({ nodes: 1, layer: slowStop("20 seconds") }, (sim) => Effect.gen(function*() {
+    yield* sim.inject(Fault.crash("n0", { at: "15 seconds", for: "1 second" }))
+    yield* sim.perform(Operation.rollingDeploy({ names: "new", surge: 1 }))
+    assert.strictEqual(sim.lifeOf("n0.1"), 2)
+  }))
 })
 
 /** Runs a deploy in which only the first start of the new process fails. */
