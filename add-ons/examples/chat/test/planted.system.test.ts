@@ -23,8 +23,8 @@ interface Bug {
 const bugs: Record<string, Bug> = {
   "reads do not wait for the first sync": {
     plant: Plant.method(SyncGate.prototype, "guards", (sound) =>
-      function(this: SyncGate) {
-        return sound.call(this, false)
+      function(this: SyncGate, guarded) {
+        return sound.call(this, { ...guarded, waitForSync: false })
       }),
     breaks: invariants.keptSubject
   },
