@@ -24,8 +24,8 @@ interface Options {
   readonly giveUp: (supervised: SupervisedProtocol, error: GossipError<Ended>) => void
 }
 
-const remedy = "Read the stack trace in the log of this node"
-const report = "Report this stack trace to the author of the protocol"
+const remedy = "Read the error in the log of this node"
+const report = "Report this error to the author of the protocol"
 
 /** Returns the function that the node runs after each defect. */
 export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportProblem, status }: Options) => {
