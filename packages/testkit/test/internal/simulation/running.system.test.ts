@@ -54,16 +54,19 @@ describe("runs", () => {
     assert.strictEqual(failureOf(exit), "observed")
   })
 
-  it("a run fails when a node cannot restart after a crash", () => {
+  it.each([
+    ["a typed error", Effect.fail(new Error("not twice")), /n0 could not start.*not twice/],
+    ["a defect", Effect.die(new Error("not twice")), /a layer has a defect on node n0 at 2 s.*not twice/]
+  ])("a run fails when a node cannot restart after a crash because of %s", (_, failure, message) => {
     let built = 0
     const layer = Layer.effectDiscard(
-      Effect.suspend(() => ++built > 1 ? Effect.die(new Error("not twice")) : Effect.void)
+      Effect.suspend(() => ++built > 1 ? failure : Effect.void)
     )
     const exit = Simulation.run(
       { nodes: 1, layer, faults: [Fault.crash("n0", { at: "1 second", for: "1 second" })] },
       () => Effect.void
     )
-    assert.match(failureOf(exit), /n0 could not start.*not twice/)
+    assert.match(failureOf(exit), message)
   })
 
   it("a run keeps checking the other invariants if one check hangs", () => {
