@@ -81,8 +81,7 @@ const futureClocks: Attack = {
         Effect.map(wallClock, (now) => {
           const clock = now + 24 * hour
           const summary = { _tag: "ReplicaSummary", collections: new Uint8Array(), clock } as const
-          // attack only some nodes: a node that adjusts its time sends its true clock to its peers, which would undo an
-          // attack on all nodes
+          // it is enough to attack some nodes, because a node passes a later time on to its peers
           for (const to of [writer, honest.at(-1)!]) {
             for (const from of cluster.sim.running()) {
               attacker.send(cluster.addressOf(from), cluster.addressOf(to), [summary])

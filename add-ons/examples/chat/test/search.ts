@@ -16,7 +16,6 @@ export const faults: Fault.Bounds = {
   minFaults: 0,
   from: "15 seconds",
   within: lastStart,
-  // nodes refuse writes that are more than a minute ahead of their clocks
   clockJumps: ["-10 seconds", "10 seconds"],
   driftRates: [0.9, 1.1]
 }

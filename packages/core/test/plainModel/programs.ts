@@ -77,7 +77,7 @@ const simulate = <A>(
         clients.set(name, yield* sim.on(name, subject.open))
       }
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: "250 millis" })
-      // The nodes refuse the writes of a clock that is far ahead, so give its node time to notice the mistake.
+      // Wait until all nodes have the cluster time. Before that, a write can lose against an earlier one.
       if (skews.some((skew) => Math.abs(skew) > hour / 2)) yield* sim.advance("5 seconds")
 
       const call: Cluster["call"] = Effect.fnUntraced(function*(name, use) {

@@ -39,9 +39,11 @@ const program = (sim: Sim) =>
     const write = Effect.fnUntraced(function*(node: string, key: number, value: number | undefined) {
       // expect nothing until the write is acknowledged, because the key may have the old or the new value
       writes.delete(key)
+      // longer than all jumps of a clock together, so that no restart may end it
+      const timeToLive = key % 2 === 0 ? "1 day" : undefined
       const done = yield* Effect.option(sim.on(
         node,
-        Notes.use((notes) => value === undefined ? notes.delete(key) : notes.set(key, value))
+        Notes.use((notes) => value === undefined ? notes.delete(key) : notes.set(key, value, { timeToLive }))
       ))
       if (Option.isSome(done)) writes.set(key, { value, node, life: sim.lifeOf(node) })
     })
@@ -103,9 +105,8 @@ export const replicaSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpti
   layer: Notes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore())),
   title: "a replicated map",
   faults: Arbitrary.map(
-    // keep the clock skew below the limit that nodes accept
     Fault.arbitraryUnsafe(nodes, {
-      clockJumps: ["-10 seconds", "10 seconds"],
+      clockJumps: ["-1 hour", "-10 seconds", "10 seconds", "1 hour"],
       driftRates: [0.9, 1.1],
       within: "40 seconds",
       ...bounds

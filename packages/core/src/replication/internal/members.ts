@@ -73,8 +73,8 @@ export class Members {
   /**
    * Returns whether two live members are really different processes, so that one can confirm the other's reports.
    *
-   * Two different names do not prove that. A member can restart under a new name, with the same store and the same
-   * wrong clock, and after a crash its former name stays live for some time. So each of the two members must have sent
+   * Two different names do not prove that. A member can restart under a new name, with the same store, and after a
+   * crash its former name stays live for some time. So each of the two members must have sent
    * a message after the other one has appeared, which shows that both were running at the same time.
    */
   areIndependent(first: string, second: string): boolean {

@@ -117,7 +117,6 @@ export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpt
   layer: Layer.provideMerge(Layer.effect(View, View.make), Jobs.layer),
   title: "presence",
   faults: Arbitrary.map(
-    // keep the clock skew below the limit that nodes accept
     Fault.arbitraryUnsafe(nodes, {
       clockJumps: ["-10 seconds", "10 seconds"],
       driftRates: [0.9, 1.1],

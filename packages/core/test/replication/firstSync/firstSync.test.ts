@@ -73,7 +73,7 @@ describe("the first sync", () => {
       })
     ))
 
-  it("waits for entries that a node with a wrong clock refuses at first", () =>
+  it("gives the entries to a node whose clock is behind", () =>
     run(
       { nodes: 6, layer, link: { loss: 0.2 } },
       Effect.fnUntraced(function*(sim) {
