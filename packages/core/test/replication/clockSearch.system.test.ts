@@ -5,7 +5,7 @@ import { during, method } from "../planted/plant.ts"
 import { scaled } from "../support/scale.ts"
 import { searchClocks } from "./clockSearch.ts"
 
-const seeds = scaled(10, 200)
+const seeds = scaled(16, 200)
 
 it(`clocks that err by an hour lose no write and undo no delete, with ${seeds} seeds`, () => {
   assert.isUndefined(searchClocks(0, seeds))

@@ -8,15 +8,16 @@
  * - An entry can expire early or late, if a node has loaded it from its disk.
  */
 import { Simulation } from "@effect-gossip/testkit"
-import { Array as Arr, Cause, Effect, Random } from "effect"
+import { Cause, Effect, Random } from "effect"
 import { awaitReady, hour, launch, moveClocks, names, Pages, read, type Sim, withDisk, write } from "./clocks.ts"
 
-const keys = ["a", "b", "c"]
-const steps = 16
+const keys = ["a", "b", "c", "d", "e", "f"]
 const timeToLive = 100_000
 
 /** The nodes may differ for this many milliseconds around an expiry. */
 const expiryMargin = 5000
+
+type Operation = "Write" | "Wait" | "Scale" | "Deploy" | "Cut" | "StopAll"
 
 interface Write {
   readonly value: string | undefined
@@ -35,14 +36,13 @@ const runSteps = Effect.fnUntraced(function*(sim: Sim, seed: number, hasDisks: b
   const random = yield* Random.withSeed(Effect.service(Random.Random), `clocks ${seed}`)
   const int = (bound: number) => Math.floor(random.nextDoubleUnsafe() * bound)
   const pick = <A>(all: ReadonlyArray<A>) => all[int(all.length)]!
-  const hasNewNames = int(2) === 0
+  const hasNewNames = seed % 5 < 3
   /** For each key, the writes that may have won. */
   const winners = new Map<string, ReadonlyArray<Write>>()
   let hasJumped = false
 
-  const writeAt = Effect.fnUntraced(function*(name: string, mayLackTime = false) {
-    const key = pick(keys)
-    const kind = pick(["Delete", "Set", mayLackTime ? "Set" : "Expiring"])
+  const writeAt = Effect.fnUntraced(function*(name: string, key: string, mayLackTime = false) {
+    const kind = pick(["Delete", "Set", "Set", mayLackTime ? "Set" : "Expiring"])
     const value = kind === "Delete" ? undefined : `${name} at ${Math.round(sim.now())}`
     const lifetime = kind === "Expiring" ? timeToLive : undefined
     const rivals = mayLackTime && hasJumped ? winners.get(key) ?? [] : []
@@ -56,22 +56,19 @@ const runSteps = Effect.fnUntraced(function*(sim: Sim, seed: number, hasDisks: b
     }
     const isColdStart = sim.running().length === 0
     for (const name of nodes) yield* hasNewNames ? launch(sim, name) : sim.start(name)
-    if (int(3) === 0) yield* writeAt(pick(nodes), isColdStart)
+    if (int(3) === 0) yield* writeAt(pick(nodes), pick(keys), isColdStart)
     for (const name of nodes) yield* awaitReady(sim, name)
     yield* sim.advance("3 seconds")
   })
 
-  /** Runs a random operation. `jump` happens before it, or in the middle of a partition or of a stop of all nodes. */
-  const operate = Effect.fnUntraced(function*<E>(jump: Effect.Effect<void, E>) {
+  /** Runs an operation. `jump` happens before it, or in the middle of a partition or of a stop of all nodes. */
+  const operate = Effect.fnUntraced(function*<E>(operation: Operation, jump: Effect.Effect<void, E>) {
     const name = pick(sim.running())
     const stopped = names.filter((each) => !sim.running().includes(each))
-    const operation = pick(
-      ["Write", "Write", "Write", "Wait", "Scale", "Scale", "Deploy", "Cut", hasDisks ? "StopAll" : "Deploy"] as const
-    )
     if (operation !== "Cut" && operation !== "StopAll") yield* jump
     switch (operation) {
       case "Write":
-        yield* writeAt(name)
+        for (const key of keys) if (int(3) > 0) yield* writeAt(pick(sim.running()), key)
         break
       case "Wait":
         yield* sim.advance("75 seconds")
@@ -87,19 +84,19 @@ const runSteps = Effect.fnUntraced(function*(sim: Sim, seed: number, hasDisks: b
         for (const each of sim.running()) yield* sim.stop(each)
         yield* jump
         yield* sim.advance("20 seconds")
-        yield* start(names)
+        yield* start(names.filter((each) => !stopped.includes(each)))
         break
       case "Cut": {
         const partition = yield* sim.partition([name])
         yield* jump
-        for (const each of sim.running()) yield* writeAt(each, true)
+        const key = pick(keys)
+        for (const each of sim.running()) yield* writeAt(each, pick([key, pick(keys)]), true)
         yield* sim.advance(pick([1000, 80_000]))
         yield* partition.heal
         yield* sim.until(sim.isAgreed, { atMost: "3 minutes", every: 500 })
         yield* sim.advance("10 seconds")
       }
     }
-    return operation
   })
 
   const findProblem = Effect.gen(function*() {
@@ -111,18 +108,24 @@ const runSteps = Effect.fnUntraced(function*(sim: Sim, seed: number, hasDisks: b
     return undefined
   })
 
-  const wrong = pick([["n1"], names])
-  const error = pick([hour, hour, -hour])
-  const jumps = new Map([[int(4), error], [7 + int(5), -error]])
+  const wrong = seed % 4 < 2 ? names : ["n1"]
+  const error = seed % 3 === 2 ? -hour : hour
+  const any = () => pick<Operation>(["Write", "Write", "Cut", hasDisks ? "StopAll" : "Deploy"])
+  // The fixed operations provoke the hardest case: a node misses writes, whose writers are gone at the correction.
+  const before: Array<Operation> = ["Write", any(), "Scale"]
+  const meanwhile: Array<Operation> = [any(), "Write", "Wait", "Deploy"]
+  const after: Array<Operation> = [pick<Operation>(["Scale", any()]), "Scale", "Write", any(), "Wait"]
+  const jumps = new Map([[before.length, error], [before.length + meanwhile.length, -error]])
   const history: Array<string> = []
   yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: 500 })
-  for (const step of Arr.range(0, steps - 1)) {
+  for (const [step, operation] of [...before, ...meanwhile, ...after].entries()) {
     const by = jumps.get(step)
     if (by !== undefined) {
       hasJumped = true
       history.push(`${wrong.join("+")} by ${by / hour} h`)
     }
-    history.push(yield* operate(by === undefined ? Effect.void : moveClocks(sim, wrong, by, pick([10, 5000]))))
+    history.push(operation)
+    yield* operate(operation, by === undefined ? Effect.void : moveClocks(sim, wrong, by, pick([10, 5000])))
     // Give anti-entropy time for a repair.
     if ((yield* findProblem) !== undefined) yield* sim.advance("30 seconds")
     const problem = yield* findProblem
