@@ -43,12 +43,12 @@ export const bugs: ReadonlyArray<Bug> = [
       TombstoneCollector.prototype,
       "collect",
       (collect) =>
-        function(this: TombstoneCollector, canGo, limit) {
+        function(this: TombstoneCollector, occasion, limit) {
           const forgetSettled = method(RememberedDeletes.prototype, "add", (add) => (id, tombstone) => {
             const isSettled = tombstone instanceof StoredEntry && this.isSettled(tombstone)
             if (!isSettled) add.call(this.remembered, id, tombstone)
           })
-          return during(forgetSettled, () => collect.call(this, canGo, limit))
+          return during(forgetSettled, () => collect.call(this, occasion, limit))
         }
     ),
     finds: /knew of a later delete/
