@@ -208,3 +208,23 @@ it.simulation(
     assert.closeTo(yield* lead, 0, 1000)
   })
 )
+
+// The entry is only at risk if the first sweep falls between two summaries, so the test tries several timings.
+for (const delay of [10_000, 12_500, 15_000]) {
+  it.simulation(
+    `a peer that has not yet heard of a clock that is ahead keeps an entry with a time to live (after ${delay} ms)`,
+    { ...durable, link: { latency: Latency.uniform(5, 20) } },
+    Effect.fnUntraced(function*(sim: Sim) {
+      yield* sim.advance(delay)
+      yield* write(sim, "n1", "live", "home", hour / 2)
+      for (const name of ["n1", "n2"]) yield* sim.kill(name)
+      yield* moveClocks(sim, ["n0"], hour, 2000)
+      yield* write(sim, "n0", "value", "other")
+      yield* sim.kill("n0")
+      for (const name of ["n1", "n0"]) yield* sim.start(name)
+      yield* sim.advance("1 minute")
+      const [, atPeer] = yield* read(sim)
+      assert.strictEqual(atPeer, "live")
+    })
+  )
+}
