@@ -49,6 +49,11 @@ describe("nodes with seeds and without a database", () => {
     return [a, b] as const
   }
 
+  it("do not start a cluster if `initialClusterState` says that it exists", async () => {
+    const node = await startNode({ discovery: "seeds", initialClusterState: "existing", waitUntilReady: false })
+    await expect.poll(() => JSON.stringify(node.readiness()), patience).toContain("GOSSIP_INITIAL_CLUSTER_STATE")
+  })
+
   it("find each other, and share messages, maps and rate limits", async () => {
     const [a, b] = await startPair()
     expect(b.readiness()).toEqual({ ready: true, reasons: [] })

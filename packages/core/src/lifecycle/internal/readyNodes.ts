@@ -15,15 +15,13 @@ import * as Latch from "effect/Latch"
 import type { Address } from "../../Address.ts"
 import type { ReadyNode, Registration } from "../../membership/Discovery.ts"
 import type * as Lifecycle from "../Lifecycle.ts"
+import { listNames } from "../waitTexts.ts"
 
 /** Time between two readings of the list, in milliseconds. */
 const interval = 1000
 
 /** Timeout for one reading of the list, in milliseconds. */
 const timeout = 10_000
-
-/** Maximum number of nodes that the text from `describe` names. */
-const maxNamed = 4
 
 export class ReadyNodes implements Lifecycle.ReadyNodes {
   /** Returns whether this node has been ready. From then on, the list matters only during `consult`. */
@@ -109,10 +107,9 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
 
   describe(reached: ReadonlyArray<string> = []): string | undefined {
     const missing = this.#renewed().filter(({ name }) => !reached.includes(name))
-    const all = missing.map(({ address, name }) => `${name} at ${address}`).sort()
+    const all = missing.map(({ address, name }) => `${name} at ${address}`)
     if (all.length === 0 || !this.mayRun) return undefined
-    const more = all.length > maxNamed ? ` and ${all.length - maxNamed} more` : ""
-    const nodes = all.slice(0, maxNamed).join(", ") + more
+    const nodes = listNames(all)
     return reached.length > 0
       ? `the data may be at ${nodes}, which this node cannot reach. Repair the link to these nodes, or stop them`
       : `the cluster runs without this node, which cannot reach ${nodes}. `

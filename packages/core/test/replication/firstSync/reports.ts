@@ -14,6 +14,11 @@ export const states = {
   /** The member runs without `Gossip.provideNode`. */
   Plain: { copy: "Absent", isLeaving: false, isPlain: true },
   PlainSyncing: { copy: "Syncing", isLeaving: false, isPlain: true },
+  /** The member has been ready. */
+  ReadyAbsent: { copy: "Absent", isLeaving: false, hasBeenReady: true },
+  ReadyLeaving: { copy: "Absent", isLeaving: true, hasBeenReady: true },
+  /** The member has the same entries as this node. */
+  Equal: { copy: "Synced", isLeaving: false, isEqual: true },
   Silent: undefined
 } as const satisfies Record<string, Report["state"]>
 
