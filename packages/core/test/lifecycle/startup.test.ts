@@ -9,7 +9,7 @@ const loseDatabase = Readiness.Readiness.use(({ add }) => add("database", "the d
 it("a refused node stays unready while the old node misses a condition of its application", () =>
   Simulation.runUnsafe(
     { nodes: 1, parts: ({ name }) => name === "new" ? Heartbeat.layer() : Swim.layer() },
-    Effect.fnUntraced(function*(sim) {
+    Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
       yield* sim.advance("1 second")
       yield* sim.on("n0", loseDatabase)
       yield* sim.join("new")
@@ -28,7 +28,7 @@ describe("with `existing`, a single node with a disk", () => {
     let initialClusterState = atFirstStart
     Simulation.runUnsafe(
       { nodes: 1, parts: ReplicaStore.layerKeyValueStore(), gossip: () => ({ initialClusterState }) },
-      Effect.fnUntraced(function*(sim) {
+      Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
         yield* sim.advance("100 millis")
         yield* sim.on("n0", loseDatabase)
         yield* sim.advance("3 seconds")
