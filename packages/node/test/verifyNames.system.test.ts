@@ -20,6 +20,6 @@ it.live.each(["new", "old"])(
         Effect.map(([missing]) => missing?.reason ?? "ready"),
         Effect.repeat({ while: (reason) => reason.startsWith("no seed"), schedule: Schedule.spaced(20) })
       )
-      assert.match(reason, /^the ready node .* refuses this node: .*`verifyNames`/)
+      assert.match(reason, /^the ready node .* refuses this node: .*`tls.verifyNames`/)
     })
 )
