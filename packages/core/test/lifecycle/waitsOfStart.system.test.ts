@@ -30,7 +30,7 @@ describe("with a full CRDT", () => {
   class Notes extends ReplicatedCrdt.Service<Notes>()("Notes", { crdt }) {}
   const names = ["n0", "n1", "n2"]
 
-  it("a node is ready after a restart from the disks, although the copies of a set are too large to merge", () => {
+  it.each([0, 40_000])("all nodes are ready after they restart from their disks, %i ms apart", (gap) => {
     const ready = Simulation.runUnsafe(
       { nodes: names, layer: Notes.layer, parts: ReplicaStore.layerKeyValueStore(), gossip: { seeds: names } },
       Effect.fnUntraced(function*(sim) {
@@ -44,13 +44,14 @@ describe("with a full CRDT", () => {
         }
         yield* sim.advance("30 seconds")
         for (const name of names) yield* sim.crash(name)
-        yield* Effect.forEach(names, (name) => sim.start(name), { concurrency: "unbounded" })
-        yield* sim.advance("2 minutes")
+        yield* Effect.forEach(names, (name, index) => Effect.delay(sim.start(name), index * gap), {
+          concurrency: "unbounded"
+        })
+        yield* sim.advance("30 seconds")
         return yield* Effect.forEach(names, (name) => sim.peek(name, Readiness.Readiness.use(({ isReady }) => isReady)))
       })
     )
-    // `update` fails at a node that is not synced, so only a ready node can shrink the set.
-    expect(ready).toContain(true)
+    expect(ready).toEqual([true, true, true])
   })
 })
 
