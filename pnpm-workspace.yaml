@@ -38,7 +38,7 @@ allowBuilds:
   node: true
 
 # Scripts run on the devDependency `node`, whatever the machine has: check engines against that one.
-nodeVersion: 24.21.0
+nodeVersion: 24.18.1
 
 # Run on whatever version of pnpm was called, and keep its own packages out of the lock file.
 pmOnFail: ignore

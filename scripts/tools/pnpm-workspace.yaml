@@ -8,5 +8,5 @@ allowBuilds:
   deno: true
   node: true
 
-nodeVersion: 24.21.0
+nodeVersion: 24.18.1
 pmOnFail: ignore

@@ -10,15 +10,15 @@ export const managers = { npm: "npm install", pnpm: `npx --yes ${packageManager}
 
 export type Manager = keyof typeof managers
 
-const separator = " && npm install "
+const separator = "\nnpm install "
 
 /**
- * Splits each printed command into the shell command that copies the tarballs, and the arguments of each install that
+ * Splits each printed block into the shell command that copies the tarballs, and the arguments of each install that
  * follows. So the test can delete the originals between these two steps.
  */
 export const parse = (output: string) =>
-  output.split("\n").filter((line) => line.includes(separator)).map((line) => {
-    const [copy, ...installs] = line.split(separator)
+  output.split("\n\n").filter((block) => block.includes(separator)).map((block) => {
+    const [copy, ...installs] = block.trim().split(separator)
     return { copy: copy!, installs }
   })
 

@@ -29,7 +29,7 @@ import * as Typings from "./typings.ts"
 const mainReadme = parseReadme("README.md")
 const readmes = findFiles("packages/*/README.md").map(parseReadme)
 
-/** The first command must install only the library and its tools, and no driver for a database. */
+/** The first printed block must install only the library and its tools, and no driver for a database. */
 const checkLibraryAlone = Effect.fnUntraced(function*(project: Project) {
   const fs = yield* FileSystem.FileSystem
   yield* followReadmes(project, [mainReadme])

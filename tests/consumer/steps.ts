@@ -39,7 +39,7 @@ export interface Project {
  * Packs the packages as the READMEs say, and creates projects outside of this repository. It then deletes the original
  * tarballs, because the other machines of a user do not have them.
  *
- * @param commands for the name of each project, the number of the printed command that it follows
+ * @param commands for the name of each project, the number of the printed block that it follows
  */
 export const createProjects = Effect.fnUntraced(
   function*<Name extends string>(readmes: ReadonlyArray<Readme>, commands: Record<Name, number>) {
@@ -50,7 +50,7 @@ export const createProjects = Effect.fnUntraced(
     const output = yield* step(`ran ${pack.trim()}`, shell(root, pack))
     const projects = {} as Record<Name, Project>
     for (const [name, number] of Object.entries<number>(commands)) {
-      const { copy, installs } = Install.parse(output)[number - 1] ?? Assert.fail(`No command ${number} in:\n${output}`)
+      const { copy, installs } = Install.parse(output)[number - 1] ?? Assert.fail(`No block ${number} in:\n${output}`)
       const folder = Path.join(temporary, name)
       yield* fs.makeDirectory(folder)
       yield* shell(folder, copy)

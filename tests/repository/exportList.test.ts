@@ -20,6 +20,7 @@ const entriesOf = (folder: string): ReadonlyArray<{ readonly specifier: string; 
     if (!target?.endsWith(".ts") || subpath.includes("internal")) return []
     if (subpath !== "./*") return [{ specifier: path.posix.join(name, subpath), file: path.posix.join(folder, target) }]
     return fs.globSync("**/*.ts", { cwd: path.join(root, folder, "src"), exclude: ["internal/**", "index.ts"] })
+      .map((file) => file.replaceAll(path.sep, "/"))
       .map((file) => ({ specifier: `${name}/${file.replace(/\.ts$/, "")}`, file: `${folder}/src/${file}` }))
   })
 }

@@ -217,3 +217,18 @@ it.live.runIf(process.geteuid?.() === 0)(
       assert.include(yield* refusal(NodeGossip.layer({ directory })), "belongs to another user")
     })
 )
+
+it.live("waits only once for the locks of three processes that were killed on a system without /proc", () =>
+  Effect.gen(function*() {
+    const directory = yield* temporaryDirectory
+    for (const number of [0, 1, 2]) {
+      const store = `${directory}/shop/notes/${number}`
+      Fs.mkdirSync(store, { recursive: true })
+      Fs.writeFileSync(`${store}/notes@lock`, "a lock that names no process")
+    }
+    const began = performance.now()
+    yield* launch({ cluster: "shop", directory })
+    // one wait takes 3.5 s
+    assert.isAbove(performance.now() - began, 3000)
+    assert.isBelow(performance.now() - began, 7000)
+  }))

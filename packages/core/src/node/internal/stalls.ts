@@ -23,7 +23,8 @@ const probeTimeout = 500
 
 const maxStalls = 64
 
-const remedy = "Look for code that blocks the event loop, for long garbage collections, or for a lack of CPU time"
+const remedy = "Look for code that blocks the event loop, for long garbage collections, or for a lack of CPU time. "
+  + "A sleep of the machine can also cause this warning"
 
 const seconds = (millis: number): string => (millis / 1000).toFixed(1)
 
