@@ -18,12 +18,13 @@ const out = path.join(root, "site/build/reference")
 /** Category of exports without the tag `@category`. */
 const defaultCategory = "other"
 
-/** The content of opaque services and CRDTs. */
+/** The content of opaque services and CRDTs, and a type that only words the errors of the compiler. */
 const unlisted = [
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
   "dotStore.ts:Child",
-  "codec.ts:Unreadable"
+  "codec.ts:Unreadable",
+  "synchronous.ts:Finished"
 ]
 
 const app = await Application.bootstrapWithPlugins({
