@@ -222,12 +222,15 @@ it.live("waits only once for the locks of three processes that were killed on a 
   Effect.gen(function*() {
     const directory = yield* temporaryDirectory
     for (const number of [0, 1, 2]) {
-      const store = `${directory}/shop/notes/${number}`
-      Fs.mkdirSync(store, { recursive: true })
-      Fs.writeFileSync(`${store}/notes@lock`, "a lock that names no process")
+      for (const collection of ["notes", "visits"]) {
+        const store = `${directory}/shop/${collection}/${number}`
+        Fs.mkdirSync(store, { recursive: true })
+        Fs.writeFileSync(`${store}/${collection}@lock`, "a lock that names no process")
+      }
     }
     const began = performance.now()
-    yield* launch({ cluster: "shop", directory })
+    const OneAfterAnother = Layer.provideMerge(Visits.layer, Notes.layer)
+    yield* start(Layer.provideMerge(OneAfterAnother, NodeGossip.layer({ cluster: "shop", directory, ...isolated })))
     // one wait takes 3.5 s
     assert.isAbove(performance.now() - began, 3000)
     assert.isBelow(performance.now() - began, 7000)

@@ -326,6 +326,25 @@ describe("directories in use", () => {
       assert.strictEqual(refused._tag === "Failure" && refused.failure.reason._tag, "StoreInUse")
       assert.strictEqual((yield* starting(() => {}))._tag, "Success")
     }))
+
+  it.effect("one wait frees the stale locks of all collections, but no lock that its holder touches", () =>
+    Effect.gen(function*() {
+      const directory = yield* temporary
+      const lockOf = (name: string) => path.join(directory, `${name}@lock`)
+      for (const name of ["first", "second", "held"]) fs.writeFileSync(lockOf(name), "a lock that names no process")
+      const store = yield* ReplicaStore.makeFileSystem({ directory })
+      const openWhileTimePasses = Effect.fnUntraced(function*(name: string) {
+        const opening = yield* Effect.forkChild(store.open(name), { startImmediately: true })
+        yield* pass(() => opening.pollUnsafe() !== undefined, (second) => fs.utimesSync(lockOf("held"), second, second))
+        return yield* Fiber.join(opening)
+      })
+
+      yield* openWhileTimePasses("first")
+      // the clock stands still, so a further wait would never end
+      yield* store.open("second")
+      const refused = yield* Effect.flip(openWhileTimePasses("held"))
+      assert.strictEqual(refused.reason._tag, "StoreInUse")
+    }).pipe(Effect.provide(NodeServices.layer)))
 })
 
 // -----------------------------------------------------------------------------

@@ -7,8 +7,8 @@
  * - The file contains the pid and the start time of the holder, and the new process looks for them in `/proc`. The
  *   start time distinguishes processes that have the same pid.
  * - That check is impossible if the holder runs in another container or on another computer, or if the system has no
- *   `/proc`. The new process then watches the file for `staleAfter` milliseconds. A running holder touches the file
- *   once per `touchInterval`, so a file that does not change is stale, and the new process replaces it.
+ *   `/proc`. The new process then watches the file (`lockWatcher.ts`). A running holder touches the file
+ *   regularly, so a file that does not change is stale, and the new process replaces it.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -19,16 +19,8 @@ import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { isFull } from "./failures.ts"
+import { type LockWatcher, staleAfter, touchInterval } from "./lockWatcher.ts"
 import { fileMode } from "./permissions.ts"
-
-/** How often the holder updates the modification time of the lock file, in milliseconds. */
-const touchInterval = 1000
-
-/** A lock file is stale if nobody has touched it for this number of milliseconds. */
-const staleAfter = 3500
-
-/** Number of times that a new process checks the lock file within `staleAfter`. */
-const checks = 7
 
 /**
  * Maximum number of attempts to take the lock. Several attempts are necessary if other processes try to take the lock
@@ -61,7 +53,11 @@ export interface FileLock {
 
 /** Creates a lock. When the scope closes, the lock is released. */
 export const make = Effect.fnUntraced(
-  function*(fs: FileSystem.FileSystem, path: string): Effect.fn.Return<FileLock, never, Scope.Scope> {
+  function*(
+    fs: FileSystem.FileSystem,
+    path: string,
+    watcher: LockWatcher["Service"]
+  ): Effect.fn.Return<FileLock, never, Scope.Scope> {
     const id = `${yield* Clock.currentTimeMillis} ${yield* Random.next}`
     const self = selves.get(fs) ?? (yield* Effect.option(processOf(fs, "self")))
     selves.set(fs, self)
@@ -97,17 +93,6 @@ export const make = Effect.fnUntraced(
       if (pid === self.value.pid && start === self.value.start) return held.has(other!)
       const running = yield* Effect.option(processOf(fs, pid))
       return Option.isSome(running) && running.value.start === start
-    })
-
-    const touchedAt = Effect.map(info, (found) => found && Option.getOrUndefined(found.mtime)?.getTime())
-    /** Watches the file and returns whether another process touches it. */
-    const isTouched = Effect.gen(function*() {
-      const before = yield* touchedAt
-      for (let check = 0; check < checks; check++) {
-        yield* Effect.sleep(staleAfter / checks)
-        if ((yield* touchedAt) !== before) return true
-      }
-      return false
     })
 
     /**
@@ -153,7 +138,7 @@ export const make = Effect.fnUntraced(
           continue
         }
         if (found === own && own.split("\n")[1] === inodeOf(yield* info)) return
-        if ((yield* isAlive(found)) ?? (yield* isTouched)) return yield* inUse(found.split("\n")[3])
+        if ((yield* isAlive(found)) ?? (yield* watcher.isTouched(path))) return yield* inUse(found.split("\n")[3])
         yield* remove(found)
       }
       return yield* inUse(undefined)
