@@ -210,11 +210,12 @@ it.simulation(
 )
 
 // The entry is only at risk if the first sweep falls between two summaries, so the test tries several timings.
-for (const delay of [10_000, 12_500, 15_000]) {
+for (const [delay, lead] of [[10_000, 0], [12_500, 0], [15_000, 0], [10_000, 2 * hour]] as const) {
   it.simulation(
-    `a peer that has not yet heard of a clock that is ahead keeps an entry with a time to live (after ${delay} ms)`,
+    `a peer that has not yet heard of a clock that is ahead keeps an expiring entry (after ${delay} ms, lead ${lead} ms)`,
     { ...durable, link: { latency: Latency.uniform(5, 20) } },
     Effect.fnUntraced(function*(sim: Sim) {
+      if (lead > 0) yield* moveClocks(sim, ["n0"], lead, 7500)
       yield* sim.advance(delay)
       yield* write(sim, "n1", "live", "home", hour / 2)
       for (const name of ["n1", "n2"]) yield* sim.kill(name)
