@@ -1,7 +1,10 @@
-import { Heartbeat, Readiness, ReplicaStore, Status, Swim } from "@effect-gossip/core"
+import { Heartbeat, Membership, Readiness, ReplicaStore, ReplicatedMap, Status, Swim } from "@effect-gossip/core"
+import { type Connection, Transport } from "@effect-gossip/core/transport/Transport"
 import { Fault, Simulation } from "@effect-gossip/testkit"
-import { Effect } from "effect"
+import { Effect, Layer, Logger, Schema } from "effect"
 import { describe, expect, it } from "vitest"
+
+class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
 
 const isReady = Readiness.Readiness.use(({ isReady }) => isReady)
 const loseDatabase = Readiness.Readiness.use(({ add }) => add("database", "the database does not answer"))
@@ -17,6 +20,97 @@ it("a refused node stays unready while the old node misses a condition of its ap
       expect(yield* sim.peek("new", isReady)).toBe(false)
     })
   ))
+
+it("a refusal by a node that has left does not hold a new node up", () =>
+  Simulation.runUnsafe(
+    { nodes: 1, gossip: { joinTimeout: 3000 }, parts: ({ name }) => name === "new" ? Heartbeat.layer() : Swim.layer() },
+    Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
+      yield* sim.advance("1 second")
+      yield* sim.on("n0", Membership.Membership.use(({ leave }) => leave))
+      yield* sim.join("new")
+      yield* sim.advance("10 seconds")
+      expect(yield* sim.peek("new", isReady)).toBe(true)
+    })
+  ))
+
+describe("with `existing`, a node can open a new map", () => {
+  const gossip = ({ name }: Simulation.SimulatedNode) =>
+    ({ initialClusterState: name === "n1" ? "existing" : "unknown" }) as const
+
+  it("if a node that has been ready lacks the map", () => {
+    const layer = ({ name }: Simulation.SimulatedNode) => name === "n1" ? Flags.layer : Layer.empty
+    Simulation.runUnsafe(
+      { nodes: 2, gossip, layer },
+      (sim: Simulation.Simulation<never>) => sim.until(sim.peek("n1", isReady), { atMost: "5 seconds" })
+    )
+  })
+
+  it("without any member, once it has been ready itself", () =>
+    Simulation.runUnsafe(
+      { nodes: 2, gossip },
+      Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
+        yield* sim.advance("3 seconds")
+        yield* sim.stop("n0")
+        expect(yield* sim.on("n1", Effect.provide(Flags.use(({ size }) => size), Flags.layer))).toBe(0)
+      })
+    ))
+})
+
+it.each([
+  ["reports the loss of a map in memory", ReplicaStore.layerMemory, true],
+  ["reports no loss of a map on its disk", ReplicaStore.layerKeyValueStore(), false]
+])("the last node that stops while DNS fails %s", (_title, store, expected) => {
+  const lines: Array<string> = []
+  const parts = Layer.merge(store, Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+  Simulation.runUnsafe(
+    { nodes: 1, layer: Flags.layer, gossip: { seeds: ["shop:7946"], joinTimeout: 0 }, parts, minimumLogLevel: "Error" },
+    Effect.fnUntraced(function*(sim: Simulation.Simulation<Flags>) {
+      yield* sim.advance("1 second")
+      yield* sim.on("n0", Flags.use((flags) => flags.set("sale", true)))
+      yield* sim.inject(Fault.lookups({ failures: 1 }))
+      yield* sim.stop("n0")
+    })
+  )
+  expect(lines.some((line) => line.includes("could not hand off"))).toBe(expected)
+})
+
+describe("if `verifyNames` rejects a certificate", () => {
+  const withoutName = (connection: Connection): Connection => ({ ...connection, certifies: () => false })
+  const rejectsNames = Layer.effect(
+    Transport,
+    Transport.useSync((inner): Transport["Service"] => ({
+      ...inner,
+      // TLS also carries the datagrams, so none arrives.
+      listen: () => inner.listen(() => {}),
+      send: () => undefined,
+      connect: (to) => Effect.map(inner.connect(to), withoutName),
+      accept: (handler) => inner.accept((from, connection) => handler(from, withoutName(connection)))
+    }))
+  )
+
+  it.each(
+    [
+      ["new", "stays unready beside a ready node", "unknown", /refuses this node: .*`tls.verifyNames`/],
+      ["old", "stays unready beside a ready node", "unknown", /refuses this node: .*`tls.verifyNames`/],
+      ["new", "ignores a node that has never been ready", "existing", /^ready$/],
+      ["old", "ignores a node that has never been ready", "existing", /^ready$/]
+    ] as const
+  )("at the %s node, the new node %s", (verifier, _title, initialClusterState, expected) => {
+    const [missing] = Simulation.runUnsafe(
+      {
+        nodes: ["old"],
+        parts: ({ name }) => name === verifier ? rejectsNames : Layer.empty,
+        gossip: ({ name }) => name === "old" ? { initialClusterState } : { joinTimeout: 3000 }
+      },
+      Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
+        yield* sim.join("new")
+        yield* sim.advance("10 seconds")
+        return yield* sim.peek("new", Readiness.Readiness.use(({ check }) => check))
+      })
+    )
+    expect(missing?.reason ?? "ready").toMatch(expected)
+  })
+})
 
 describe("with `existing`, a single node with a disk", () => {
   it.each(
