@@ -1,6 +1,6 @@
 /**
  * A search with random faults. Afterwards all nodes must have the same entries, no acknowledged write may be lost, and
- * no deleted key may return.
+ * no deleted or expired key may return.
  */
 import * as Swim from "@effect-gossip/core/membership/Swim"
 import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
@@ -19,7 +19,13 @@ class Notes extends ReplicatedMap.Service<Notes>()("test/Notes", { key: Schema.I
 
 type Sim = Simulation.Simulation<Notes>
 
-/** The last acknowledged write of each key, and the process that made it. `value` is `undefined` for a delete. */
+/** An entry with this time to live must be gone at the end of a run. A wrong clock may make it expire early or late. */
+const shortLife = "10 seconds"
+
+/** A day is longer than all jumps of a clock together, so that no restart may end such an entry. */
+const timesToLive = ["1 day", undefined, shortLife, undefined] as const
+
+/** The last acknowledged write of each key, and the process that made it. `value` is `undefined` if the key must go. */
 type Writes = Map<number, { readonly value: number | undefined; readonly node: string; readonly life: number }>
 
 // passes the writes of the program to the invariants of the same run
@@ -39,13 +45,13 @@ const program = (sim: Sim) =>
     const write = Effect.fnUntraced(function*(node: string, key: number, value: number | undefined) {
       // expect nothing until the write is acknowledged, because the key may have the old or the new value
       writes.delete(key)
-      // longer than all jumps of a clock together, so that no restart may end it
-      const timeToLive = key % 2 === 0 ? "1 day" : undefined
+      const timeToLive = timesToLive[key % timesToLive.length]
       const done = yield* Effect.option(sim.on(
         node,
         Notes.use((notes) => value === undefined ? notes.delete(key) : notes.set(key, value, { timeToLive }))
       ))
-      if (Option.isSome(done)) writes.set(key, { value, node, life: sim.lifeOf(node) })
+      const finalValue = timeToLive === shortLife ? undefined : value
+      if (Option.isSome(done)) writes.set(key, { value: finalValue, node, life: sim.lifeOf(node) })
     })
     for (let key = 0; key < 40; key++) {
       yield* sim.advance("1 second")
