@@ -210,16 +210,18 @@ it.simulation(
 )
 
 // The entry is only at risk if the first sweep falls between two summaries, so the test tries several timings.
-for (const [delay, lead] of [[10_000, 0], [12_500, 0], [15_000, 0], [10_000, 2 * hour]] as const) {
+const timings = [10_000, 12_500, 15_000].flatMap((delay) => [{ delay, lead: 0 }, { delay, lead: 2 * hour }])
+for (const { delay, lead } of timings) {
   it.simulation(
     `a peer that has not yet heard of a clock that is ahead keeps an expiring entry (after ${delay} ms, lead ${lead} ms)`,
     { ...durable, link: { latency: Latency.uniform(5, 20) } },
     Effect.fnUntraced(function*(sim: Sim) {
-      if (lead > 0) yield* moveClocks(sim, ["n0"], lead, 7500)
+      if (lead > 0) yield* moveClocks(sim, ["n0"], lead, 0)
       yield* sim.advance(delay)
+      if (lead > 0) yield* moveClocks(sim, ["n0"], -lead, 7500)
       yield* write(sim, "n1", "live", "home", hour / 2)
       for (const name of ["n1", "n2"]) yield* sim.kill(name)
-      yield* moveClocks(sim, ["n0"], hour, 2000)
+      yield* moveClocks(sim, ["n0"], lead + hour, 2000)
       yield* write(sim, "n0", "value", "other")
       yield* sim.kill("n0")
       for (const name of ["n1", "n0"]) yield* sim.start(name)
