@@ -45,7 +45,8 @@ const faultyTransport = (inner: Transport.Transport["Service"], faults: Faults):
   send: (to, datagram) => {
     if (faults.blocksUdp || faults.cutOff.isOpen()) return undefined
     if (faults.rumorDelay === 0 || !Buffer.from(datagram).includes("@canary")) return inner.send(to, datagram)
-    return void setTimeout(() => inner.send(to, datagram), faults.rumorDelay).unref()
+    setTimeout(() => inner.send(to, datagram), faults.rumorDelay).unref()
+    return undefined
   },
   connect: (to) => Effect.suspend(() => faults.cutOff.isOpen() ? Effect.never : inner.connect(to)),
   accept: (handler, isReady) =>

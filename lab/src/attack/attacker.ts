@@ -40,7 +40,10 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
   const batches = new Map<string, { readonly at: number; readonly records: Array<Uint8Array> }>()
   const sendRecord = (id: string, to: Address.Address, record: Uint8Array): void => {
     const batch = batches.get(`${id} ${to}`)
-    if (batch?.at === sim.now()) return void batch.records.push(record)
+    if (batch?.at === sim.now()) {
+      batch.records.push(record)
+      return
+    }
     const records = [record]
     batches.set(`${id} ${to}`, { at: sim.now(), records })
     const peer = { id: sim.nodes.find((node) => node.address === to)!.name, address: to }

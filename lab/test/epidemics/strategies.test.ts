@@ -59,7 +59,10 @@ class TestHost implements Host {
 
   receive(id: number, counter: number | undefined, from: Address | undefined, size?: number): void {
     const known = this.rumors.get(id)
-    if (known !== undefined) return void this.instance.onDuplicate(known, from!, counter)
+    if (known !== undefined) {
+      this.instance.onDuplicate(known, from!, counter)
+      return
+    }
     this.rumors.set(id, rumor(id, size))
     this.instance.onRumor(this.rumors.get(id)!, { from, counter, requested: false })
   }
