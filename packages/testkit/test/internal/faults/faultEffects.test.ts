@@ -95,3 +95,18 @@ it("a deploy tries again after a typed error, or after an allowed defect", () =>
   assert.strictEqual(deployWith(Effect.fail("no config")), 3)
   assert.strictEqual(deployWith(Effect.die("no config"), true), 3)
 })
+
+it("the quiet time counts from the end of the start of a joining node", () => {
+  Simulation.runUnsafe({ nodes: 1, layer: slowStart }, (sim) => Effect.gen(function*() {
+    yield* sim.inject(Fault.join("guest"))
+    assert.strictEqual(sim.quietFor(), 0)
+  }))
+})
+
+it("`heal` does not restart a crashed node whose join it has ended", () => {
+  Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
+    yield* sim.inject([Fault.join("guest", { for: "1 minute" }), Fault.crash("guest", { for: "30 seconds" })])
+    yield* sim.heal
+    assert.deepStrictEqual(sim.running(), ["n0"])
+  }))
+})
