@@ -55,7 +55,8 @@ const findReason = ({ endedAt, faults, hasStartedNode, healedAt, interval, invar
     const lastsUntilHealed = durationOf(fault) === Infinity && !isPermanent(fault)
     if (lastsUntilHealed && healedAt - dueAt < minFaultDuration) {
       const problem = `the ${fault._tag} at ${seconds(fault.at)} has ended at once, because a fault without \`for\` ` +
-        "lasts only as long as the program and the other faults. Give it a duration with `for`"
+        "lasts only as long as the program and the other faults. Give it a duration with `for`, " +
+        "or let time pass after it with `sim.advance`"
       return new InvalidFault({ problem })
     }
   }
