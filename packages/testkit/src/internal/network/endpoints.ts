@@ -25,7 +25,7 @@ export class Endpoint {
   readonly counters = new MutableCounters()
   /** The open TCP sockets. */
   readonly sockets = new Set<{ drop(outcome: Outcome): void }>()
-  /** Whether the machine has lost power. Such a machine sends no TCP resets. */
+  /** Whether the machine has lost power. Such a machine answers no TCP packet, not even with a reset. */
   isOff = false
   /** Hash of the address. The hash of all network events (see `trace.ts`) uses this number in place of the address. */
   readonly hash: number
