@@ -2,7 +2,9 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it, vi } from "@effect/vitest"
 import { Console, Effect, Fiber, FileSystem, Schedule } from "effect"
+import * as Fs from "node:fs"
 import * as Path from "node:path"
+import { DatabaseSync } from "node:sqlite"
 import type { Page } from "playwright-core"
 import * as SharedPort from "../../../../packages/cli/src/internal/sharedPort.ts"
 import { hasBrowser, launchBrowser } from "../../../../tests/support/browser.ts"
@@ -40,11 +42,24 @@ const makeCluster = Effect.fnUntraced(function*(env: Record<string, string>) {
     targets.delete(name)
   })
 
-  return { url, running, add, end }
+  /**
+   * Freezes a process between two of its writes, by locking the SQLite files meanwhile. A process that freezes during a
+   * write keeps its file locked, which is a stated limit of SQLite.
+   */
+  const freeze = Effect.fnUntraced(function*(chat: Child) {
+    for (const file of Fs.globSync("*/*.sqlite", { cwd: GOSSIP_LOCAL_DIRECTORY })) {
+      const database = new DatabaseSync(Path.join(GOSSIP_LOCAL_DIRECTORY, file), { timeout: 10_000 })
+      yield* Effect.addFinalizer(() => Effect.sync(() => database.close()))
+      database.exec("BEGIN IMMEDIATE")
+    }
+    yield* chat.signal("SIGSTOP")
+  }, Effect.scoped)
+
+  return { url, running, add, end, freeze }
 })
 
 const survive = Effect.fnUntraced(function*(env: Record<string, string>) {
-  const { add, end, running, url } = yield* makeCluster(env)
+  const { add, end, freeze, running, url } = yield* makeCluster(env)
   const concurrency = "unbounded"
   const [browser] = yield* Effect.all([launchBrowser, add("a"), add("b"), add("c")], { concurrency })
   const tabs = yield* Effect.forEach(["ada", "bob", "cleo"], (user) =>
@@ -92,7 +107,7 @@ const survive = Effect.fnUntraced(function*(env: Record<string, string>) {
 
   const frozen = running.get(second)!
   running.delete(second)
-  yield* through(frozen.signal("SIGSTOP"))
+  yield* through(freeze(frozen))
   running.set(second, frozen)
   yield* through(frozen.signal("SIGCONT"))
 
