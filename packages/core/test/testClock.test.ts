@@ -37,9 +37,8 @@ const statusAt = (context: Context.Context<Membership.Membership>, id: string) =
     Option.match({ onNone: () => "unknown", onSome: (member) => member.status })
   )
 
-// `TestClock` advances only when a test adjusts it. If a node waited for it forever, the short timeout would end the
-// test.
-describe("nodes under TestClock", { timeout: 10_000 }, () => {
+// `TestClock` advances only when a test adjusts it. If a node waited for it forever, the test would time out.
+describe("nodes under TestClock", () => {
   for (const protocol of ["Swim", "Heartbeat", "ClusterBus"] as const) {
     it.effect(`agree on an entry and close while the clock stands still, with ${protocol}`, () =>
       Effect.gen(function*() {
