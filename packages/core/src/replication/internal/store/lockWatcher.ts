@@ -38,7 +38,7 @@ interface Observation {
 export class LockWatcher extends Context.Service<LockWatcher, {
   /** Returns true as soon as another process touches the file, and false once the file is stale. */
   readonly isTouched: (file: string) => Effect.Effect<boolean>
-}>()("@effect-gossip/core/replication/LockWatcher") {}
+}>()("@effect-gossip/core/replication/internal/store/lockWatcher") {}
 
 /** Makes a watcher for the lock files in a directory. With `recursive`, it also watches those in subdirectories. */
 export const makeLockWatcher = Effect.fnUntraced(
