@@ -1,7 +1,7 @@
 import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
+import { Duration, Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
 import { Carts, fill, protocols, run, schemas, size } from "../membership/cluster/deploys.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
@@ -9,6 +9,7 @@ class News extends Topic.Service<News>()("test/News", { payload: Schema.String }
 const layer = Carts.layer
 const link = { bandwidth: 1_000_000 }
 const errorsOf = (lines: ReadonlyArray<string>) => lines.filter((line) => line.startsWith("Error"))
+const waitsIn = (lines: ReadonlyArray<string>) => lines.filter((line) => line.includes("this node waits"))
 
 describe("a leaving node", () => {
   for (const [name, parts] of Object.entries(protocols)) {
@@ -24,6 +25,38 @@ describe("a leaving node", () => {
         })
       ))
   }
+
+  it.each([["is still a member", 0], ["counts as dead", 15_000]])(
+    "says once that it waits for a frozen peer that %s",
+    (_, frozenFor) =>
+      run(
+        { nodes: 2, layer: Layer.merge(layer, News.layer), minimumLogLevel: "Info" },
+        Effect.fnUntraced(function*(sim, lines) {
+          yield* sim.on("n0", fill(1))
+          yield* sim.advance("3 seconds")
+          yield* sim.inject(Fault.pause("n1", { for: "1 minute" }))
+          yield* sim.on("n0", News.use((news) => news.publish("hello")))
+          yield* sim.advance(frozenFor)
+          yield* Effect.forkChild(sim.stop("n0"))
+          yield* sim.advance("3 seconds")
+          assert.match(waitsIn(lines).join(), /an answer from n1, .*`leaveTimeout` \(20 s\)/)
+          yield* sim.advance("30 seconds")
+          assert.lengthOf(waitsIn(lines), 1)
+        })
+      )
+  )
+
+  it("blames no member while a long transfer makes progress", () =>
+    run(
+      { nodes: 8, layer, link: { bandwidth: 200_000 }, minimumLogLevel: "Info" },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("10 seconds")
+        yield* sim.on("n0", fill(20, 50_000))
+        const [duration] = yield* Effect.timed(sim.stop("n0"))
+        assert.isAbove(Duration.toSeconds(duration), 3)
+        assert.isEmpty(waitsIn(lines))
+      })
+    ))
 
   it("finds a seed that has just restarted", () =>
     run(

@@ -1,0 +1,64 @@
+/**
+ * Logs that a leaving node waits for a member that does not answer, for example because that process stands at a
+ * breakpoint. Without this line, Ctrl-C would seem to hang until `leaveTimeout` has passed.
+ */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { monotonicMillis } from "../../internal/time/monotonicTime.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
+import type { Handoff } from "../Lifecycle.ts"
+
+/** The node logs the wait if it has not heard a member for this many milliseconds. */
+const patience = 2000
+
+/** Maximum number of members that the line names. */
+const maxNames = 3
+
+const describeWait = (members: ReadonlyArray<string>, leaveTimeout: number): string => {
+  const others = members.length > maxNames ? ` and ${members.length - maxNames} more` : ""
+  return `this node waits for an answer from ${
+    members.slice(0, maxNames).join(", ")
+  }${others}, so that it can hand off ` +
+    `its data. It stops waiting after \`leaveTimeout\` (${leaveTimeout / 1000} s)`
+}
+
+export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) {
+  const node = yield* LocalNode
+  const clock = yield* Clock.Clock
+  /** The member to which each running transfer goes. */
+  const receivers = new Map<Handoff, string>()
+  let loggedAt: number | undefined
+
+  const logIfUnanswered = Effect.fnUntraced(function*(handoff: Handoff, candidates: Iterable<string>) {
+    // During a transfer, the node asks no other member, so it is normal that it hears none of them.
+    const receiver = receivers.get(handoff)
+    const awaited = receiver === undefined ? [...candidates] : [receiver]
+    const unheard = awaited.filter((id) => node.timeSinceContact(id) >= patience)
+    // One line serves all handoffs of a stop.
+    const now = monotonicMillis(clock)
+    const isLogged = loggedAt !== undefined && now - loggedAt < leaveTimeout
+    if (unheard.length === 0 || isLogged) return
+    loggedAt = now
+    yield* Effect.logInfo(describeWait(unheard, leaveTimeout))
+  })
+
+  return {
+    /** Returns a copy of a handoff that records the receiver of each transfer. */
+    track: (handoff: Handoff): Handoff => ({
+      ...handoff,
+      transfer: (peer) =>
+        Effect.acquireUseRelease(
+          Effect.sync(() => receivers.set(handoff, peer.id)),
+          () => handoff.transfer(peer),
+          () => Effect.sync(() => receivers.delete(handoff))
+        )
+    }),
+    /** Watches a handoff until it is interrupted. `candidates` returns the members that could take the data. */
+    watch: (handoff: Handoff, candidates: Effect.Effect<Iterable<string>>): Effect.Effect<never> =>
+      candidates.pipe(
+        Effect.flatMap((ids) => logIfUnanswered(handoff, ids)),
+        Effect.delay(patience),
+        Effect.forever
+      )
+  }
+})
