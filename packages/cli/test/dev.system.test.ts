@@ -67,3 +67,13 @@ test(
     assert.deepStrictEqual(yield* command.living, [])
   })
 )
+
+test(
+  "the link leads to the server on PORT, although a server for metrics logs its address first",
+  Effect.gen(function*() {
+    const command = yield* dev("twoServers.ts", "-n", "2")
+    const [, link] = yield* command.wrote(/Open +(\S+)/)
+    const ask = Effect.promise(() => fetch(link!).then((response) => response.text()))
+    assert.deepStrictEqual([yield* ask, yield* ask], ["application in node-1", "application in node-2"])
+  })
+)

@@ -1,0 +1,82 @@
+/**
+ * Finds the server of the application in a process of `dev`.
+ *
+ * Each process gets its own port in the variable `PORT`. But a program can ignore that variable, and it can have several
+ * servers, such as one for metrics. So the server on `PORT` counts if there is one, and otherwise the first server that
+ * logs its address.
+ */
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import * as Net from "node:net"
+import { linkIn, serve, type Target, targetOf } from "./sharedPort.ts"
+
+/**
+ * The range in which the search for free ports begins. It is below the ports that the system hands out by itself.
+ * Otherwise a node or an outgoing connection could take a port before its server has started.
+ */
+const firstPorts = { from: 10_100, to: 20_000 }
+
+/** The name covers both 127.0.0.1 and ::1. */
+const localhost = "localhost"
+
+const isListening = (port: number): Effect.Effect<boolean> =>
+  Effect.callback<boolean>((resume, signal) => {
+    const socket = Net.connect({ host: localhost, port, signal })
+    socket.on("error", () => resume(Effect.succeed(false)))
+    socket.once("connect", () => {
+      socket.destroy()
+      resume(Effect.succeed(true))
+    })
+  }).pipe(Effect.timeoutOrElse({ duration: "1 second", orElse: () => Effect.succeed(false) }))
+
+/**
+ * Returns the first of `count` adjacent free ports, or fails after 100 tries. The port 0 would not do for `PORT`, because
+ * many programs log the value of that variable as their address, or replace 0 with their default.
+ */
+export const findFreePorts = (count: number) =>
+  Effect.gen(function*() {
+    const first = yield* Random.nextIntBetween(firstPorts.from, firstPorts.to)
+    for (let port = first; port < first + count; port++) {
+      // This fails if the port is taken.
+      yield* Effect.scoped(serve(port, () => []))
+    }
+    return first
+  }).pipe(Effect.retry({ times: 100 }))
+
+export class ApplicationPort {
+  /** The value of `PORT`. */
+  readonly assigned: number
+  /** The address of the server, as soon as one is known. */
+  link: string | undefined
+
+  constructor(assigned: number) {
+    this.assigned = assigned
+  }
+
+  /** Where `dev` forwards connections to. */
+  get target(): Target {
+    const logged = this.link === undefined ? undefined : targetOf(this.link)
+    return logged ?? { host: localhost, port: this.assigned }
+  }
+
+  #isOnAssignedPort(link: string | undefined): boolean {
+    return link !== undefined && targetOf(link)?.port === this.assigned
+  }
+
+  #offer(link: string): void {
+    if (this.#isOnAssignedPort(this.link)) return
+    if (this.link === undefined || this.#isOnAssignedPort(link)) this.link = link
+  }
+
+  /** Looks for the address of a server in a line of the log. */
+  readLine(line: string): void {
+    const link = linkIn(line)
+    if (link !== undefined) this.#offer(link)
+  }
+
+  /** Looks for a server on `PORT` that has not logged its address. */
+  readonly probe: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
+    if (this.#isOnAssignedPort(this.link)) return
+    if (yield* isListening(this.assigned)) this.#offer(`http://${localhost}:${this.assigned}`)
+  })
+}
