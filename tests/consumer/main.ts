@@ -9,6 +9,7 @@ import * as Assert from "node:assert/strict"
 import * as Path from "node:path"
 import { findFiles, hasAddOns } from "../support/layout.ts"
 import { root, run } from "../support/processes.ts"
+import { ignoreShellVariables } from "../support/shellVariables.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
 import * as ForgedCertificates from "./forgedCertificates.ts"
@@ -25,6 +26,8 @@ import {
   tool
 } from "./steps.ts"
 import * as Typings from "./typings.ts"
+
+ignoreShellVariables()
 
 const mainReadme = parseReadme("README.md")
 const readmes = findFiles("packages/*/README.md").map(parseReadme)

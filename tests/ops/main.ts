@@ -7,9 +7,12 @@
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect } from "effect"
+import { ignoreShellVariables } from "../support/shellVariables.ts"
 import { dnsOutage, rollback } from "./deploys.ts"
 import { runFaults, runParts } from "./faults.ts"
 import { platforms } from "./networks.ts"
+
+ignoreShellVariables()
 
 runFaults({ program: `${import.meta.dirname}/application.ts`, lineInSplit: /member a at \S+ died/ }).pipe(
   Effect.andThen(runParts({ platforms })),

@@ -31,6 +31,9 @@ const nodeWithLeases = `import { Lease } from "@effect-gossip/lease"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Layer } from "effect"
+import { ignoreShellVariables } from "../../../tests/support/shellVariables.ts"
+
+ignoreShellVariables()
 
 Lease.layer().pipe(Layer.provide(LeaseNode.layer({ cluster: "shop" })), Layer.launch, NodeRuntime.runMain)
 `

@@ -9,6 +9,9 @@ import { randomUUID } from "node:crypto"
 import { globSync } from "node:fs"
 import { type Application, runFaults, runParts, threeMachines } from "../../../tests/ops/faults.ts"
 import { key, likeFly, makePair } from "../../../tests/ops/networks.ts"
+import { ignoreShellVariables } from "../../../tests/support/shellVariables.ts"
+
+ignoreShellVariables()
 
 /** Effect Cluster logs the loss of its locks with a stack trace. */
 const linesOfEffect = /Shard lock storage is .*(\n(?!\[).*)*/g
