@@ -4,6 +4,7 @@ import { NodeGossip } from "@effect-gossip/node"
 import { assert, it } from "@effect/vitest"
 import { Array, Context, Effect, Layer, Option, Schema } from "effect"
 import * as Fs from "node:fs"
+import { freePort } from "../../../tests/support/servers/freePort.ts"
 import { refusal, start, temporaryDirectory } from "./nodes.ts"
 
 class Notes extends ReplicatedMap.Service<Notes>()("notes", { key: Schema.String, value: Schema.String }) {}
@@ -64,6 +65,23 @@ it.live("one process has all writes after a full stop under load", () =>
     yield* Effect.repeat(Effect.sleep(10), { until: () => written.length > 500 })
     yield* stopAll(nodes)
     assert.deepStrictEqual(Array.difference(written, yield* (yield* launch({ directory })).keys), [])
+  }))
+
+it.live("a seed that restarts just after another process of its directory is not ready with an empty map", () =>
+  Effect.gen(function*() {
+    const common = { directory: yield* temporaryDirectory, host: "127.0.0.1" }
+    const seedPort = yield* freePort
+    const launchAt = (port: number) =>
+      Effect.tap(launch({ ...common, port, seeds: [`127.0.0.1:${seedPort}`] }), ({ readiness }) => readiness.await)
+    const seed = yield* launchAt(seedPort)
+    const other = yield* launchAt(0)
+    yield* seed.notes.set("kept", "")
+    yield* other.stop
+    yield* seed.stop
+
+    const keysAt = (port: number) => Effect.flatMap(launchAt(port), ({ keys }) => keys)
+    const seen = yield* Effect.all([keysAt(0), Effect.delay(keysAt(seedPort), 500)], together)
+    assert.deepStrictEqual(seen, [["kept"], ["kept"]])
   }))
 
 /** Options of a process that never meets the others. */
