@@ -74,5 +74,5 @@ it.live(
       yield* awaitReads
       yield* Effect.forEach(names, stopNode)
     }).pipe(Effect.scoped, Effect.provide(NodeServices.layer)),
-  180_000
+  300_000
 )

@@ -42,7 +42,7 @@ const check = (callerSide: Side, hostSide: Side) => {
   const data = { x: hostSide[1] }
   const payloads: Array<unknown> = []
   const handlers = host.ordinary.of({
-    Put: ({ payload }) => Effect.sync(() => payloads.push(payload)),
+    Put: ({ payload }) => Effect.asVoid(Effect.sync(() => payloads.push(payload))),
     Get: () => Effect.succeed(data),
     Fail: () => Effect.fail({ _tag: "Failed" as const, data }),
     Watch: () => Stream.make(data)
