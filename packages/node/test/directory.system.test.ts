@@ -169,6 +169,23 @@ it.live.each(["reload", "full stop"])(
     })
 )
 
+it.live("refuses the stores of format version 1, and neither merges nor deletes them", () =>
+  Effect.gen(function*() {
+    const directory = yield* temporaryDirectory
+    const nodes = yield* launchReady(2, { directory, ...isolated })
+    for (const { notes } of nodes) yield* notes.set("kept", "")
+    yield* stopAll(nodes)
+    const files = Fs.globSync(`${directory}/default/*/*/*.log`)
+    // the fourth byte of a file is its format version, as a digit
+    for (const file of files) Fs.writeFileSync(file, Fs.readFileSync(file).fill("1", 3, 4))
+    const readAll = () => files.map((file) => Fs.readFileSync(file, "hex"))
+    const before = readAll()
+
+    const error = yield* Effect.flip(launch({ directory, onDamage: "recover", ...isolated }))
+    assert.match(error.message, /have version 1 .*start the older release/)
+    assert.deepStrictEqual(readAll(), before)
+  }))
+
 it.live("refuses a directory with the files of a single store", () =>
   Effect.gen(function*() {
     const directory = yield* temporaryDirectory
