@@ -51,7 +51,9 @@ const checkFiles = (project: string) => {
   const bytes = files.reduce((sum, file) => sum + Fs.statSync(Path.join(installed, file)).size, 0)
   Assert.ok(bytes < 10e6, `The package has ${bytes} bytes, but may have only 10 MB`)
   const licences = Fs.readFileSync(Path.join(installed, "dist/THIRD-PARTY-LICENSES.md"), "utf8")
-  for (const title of [/^## effect /m, /^## @msgpack\/msgpack /m, /^react:/m]) Assert.match(licences, title)
+  for (const title of [/^## effect /m, /^## @msgpack\/msgpack /m, /^## cborg [^#]*END OF TERMS/m, /^react:/m]) {
+    Assert.match(licences, title)
+  }
 }
 
 export interface Options {
