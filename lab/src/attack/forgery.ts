@@ -1,7 +1,5 @@
 /** Forges updates, rumors, writes and requests. */
 import type { Member } from "@effect-gossip/core/membership/Membership"
-import { Schema } from "effect"
-import { toCodec } from "effect/encoding/SchemaBinary"
 import { crc32 } from "node:zlib"
 import { wireVersion } from "../../../packages/core/src/internal/encoding/formatVersion.ts"
 import * as Wire from "../wire.ts"
@@ -43,10 +41,6 @@ export const forge = (attacker: Attacker, updates: ReadonlyArray<Wire.MemberUpda
 /** The numeric id of `DirectMailWithRepair`, which is the default strategy. */
 export const strategy = 3
 
-const encodeSync = Schema.encodeSync(toCodec(Schema.String))
-
-const encodeText = (text: string): Uint8Array => encodeSync(text).slice()
-
 /** Derives the id from the content, so that different forgeries get different ids. */
 export const withNewId = (rumor: Wire.Rumor): Wire.Rumor => ({
   ...rumor,
@@ -60,7 +54,7 @@ const rumor = (topic: string, origin: string, publishedAt: number, payload: Uint
 const firstBatch = [0, 0, 0, 0, 1, 0]
 
 export const publishAs = (attacker: Attacker, origin: string, now: number, text: string): void => {
-  const payload = Uint8Array.of(...firstBatch, ...encodeText(text))
+  const payload = Uint8Array.of(...firstBatch, ...Wire.messageFrame(text))
   attacker.tell([{ ...rumor(Orders.key, origin, now, payload), batch: true }])
 }
 
@@ -87,8 +81,8 @@ export const writeAs = (
   text: string | undefined
 ): void => {
   const to = honest.at(-1)!
-  const value = text === undefined ? undefined : encodeText(text)
-  const writes = keys.map((key, counter) => ({ key: encodeText(key), time: { millis, counter }, value }))
+  const value = text === undefined ? undefined : Wire.encodeValue(text)
+  const writes = keys.map((key, counter) => ({ key: Wire.encodeValue(key), time: { millis, counter }, value }))
   const replica = Wire.replicaId(origin, millis)
   const entries = writes.splice(writes.length / 2)
     .map(({ key, time }) => ({ key, versioned: { ...time, replica, value } }))
