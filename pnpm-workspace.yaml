@@ -7,16 +7,16 @@ packages:
   - site/playground
 
 catalog:
-  "@effect/atom-react": 4.2.2
-  "@effect/platform-node": 4.2.2
-  "@effect/sql-pg": 4.2.2
-  "@effect/sql-sqlite-node": 4.2.2
-  "@effect/vitest": 4.2.2
+  "@effect/atom-react": 4.2.3
+  "@effect/platform-node": 4.2.3
+  "@effect/sql-pg": 4.2.3
+  "@effect/sql-sqlite-node": 4.2.3
+  "@effect/vitest": 4.2.3
   "@fastify/rate-limit": 11.3.0
   "@socket.io/redis-adapter": 8.3.0
   "@types/react": 19.3.4
   "@types/react-dom": 19.3.0
-  effect: 4.2.2
+  effect: 4.2.3
   fastify: 5.12.10
   pino: 10.4.0
   react: 19.3.1
