@@ -14,7 +14,7 @@ const losses = { "no loss": 0, "1% loss": 0.01, "10% loss": 0.1 }
 
 /** Returns the largest relative error of any node, for each round of the first epoch. */
 const measure = (loss: number, seed: number) =>
-  Simulation.runUnsafe({ nodes, seed }, (sim) =>
+  Simulation.runSync({ nodes, seed }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
       yield* sim.network.setLink("all", "all", { loss })

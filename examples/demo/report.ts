@@ -1,6 +1,6 @@
 /** Messages between the demo and a process, as lines of JSON on the standard streams of the process. */
 import { Address } from "@effect-gossip/core/Address"
-import { Status } from "@effect-gossip/core/membership/Membership"
+import { Status } from "@effect-gossip/core/Membership"
 import * as Schema from "effect/Schema"
 
 /** The node is running at this address. */

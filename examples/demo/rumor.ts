@@ -6,9 +6,9 @@
  * loses interest, which means that it stops spreading the rumor. So the rumor often dies out before it has reached all
  * nodes, and anti-entropy then brings it to the rest.
  */
-import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
-import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
-import type { Host, Strategy } from "@effect-gossip/core/broadcast/Strategy"
+import { Broadcast } from "@effect-gossip/core/Broadcast"
+import * as RumorMongering from "@effect-gossip/core/RumorMongering"
+import type { Host, Strategy } from "@effect-gossip/core/Strategy"
 import * as Effect from "effect/Effect"
 import type { RumorEvent } from "./report.ts"
 

@@ -14,7 +14,7 @@ for (const mode of ["push", "pull", "pushPull"] as const) {
   // With `settling: 0`, the first round already includes the new rumor.
   const gossip = { broadcast: { antiEntropy: { mode, interval: "1 second", settling: 0 } } } as const
 
-  Simulation.runUnsafe({ nodes, seed, gossip, parts: AntiEntropy.layerOnly }, (sim) =>
+  Simulation.runSync({ nodes, seed, gossip, parts: AntiEntropy.layerOnly }, (sim) =>
     Effect.gen(function*() {
       // Use `Broadcast`, because a `Topic` also asks its publisher for missing messages, which hides the differences.
       const reached = new Set<string>()

@@ -10,7 +10,7 @@ const keys = ["soup", "drink", "dessert"]
 const get = (key: string) => Menu.use((menu) => menu.get(key)).pipe(Effect.map(Option.getOrElse(() => "·")))
 const row = (title: string, cells: Array<string>) => [title, ...cells].map((cell) => cell.padEnd(10)).join("").trimEnd()
 
-Simulation.runUnsafe({ nodes, seed: 1, layer: Menu.layer }, (sim) =>
+Simulation.runSync({ nodes, seed: 1, layer: Menu.layer }, (sim) =>
   Effect.gen(function*() {
     const set = (node: string, key: string, value: string) => sim.on(node, Menu.use((menu) => menu.set(key, value)))
     const read = (key: string) => Effect.forEach(nodes, (node) => sim.peek(node, get(key)))

@@ -22,7 +22,7 @@ console.log(`· lacks the message   ${fresh} has just got it   ● has it`)
 
 for (const [title, strategy] of Object.entries(strategies)) {
   console.log(`\n${title}`)
-  Simulation.runUnsafe({ nodes, seed, parts: strategy, layer: News.layer }, (sim) =>
+  Simulation.runSync({ nodes, seed, parts: strategy, layer: News.layer }, (sim) =>
     Effect.gen(function*() {
       const names = sim.running()
       const reached = new Set<string>()

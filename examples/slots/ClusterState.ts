@@ -3,8 +3,8 @@
  * claims each range of slots. Each election begins a new epoch. The node stores this state like Redis's `nodes.conf`,
  * and gossips the current epoch and the claims as `Metadata`.
  */
-import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
+import { isLive, Membership } from "@effect-gossip/core/Membership"
+import * as Metadata from "@effect-gossip/core/Metadata"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Equal from "effect/Equal"

@@ -1,6 +1,6 @@
 /** Executes the Redis commands that clients send. */
-import { Quorum } from "@effect-gossip/core/membership/ClusterBus"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Quorum } from "@effect-gossip/core/ClusterBus"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import { ClusterState } from "./ClusterState.ts"

@@ -9,7 +9,7 @@
  *
  * With the votes of most primaries, the replica stores its new claim, and gossip spreads that claim.
  */
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"

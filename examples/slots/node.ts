@@ -1,5 +1,5 @@
 /** Puts a node together. It has no socket and no file of its own, so the tests can run it in the simulator. */
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Random from "effect/Random"

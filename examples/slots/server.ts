@@ -2,7 +2,7 @@
  * One process: a node with real sockets and a real file. `main.ts` starts it as `server.ts NAME FIRST_PORT DIRECTORY`.
  */
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"

@@ -97,7 +97,7 @@ const program = Effect.fnUntraced(function*(input: Input) {
       yield* draw(timeline)
     } else {
       const outcome = yield* searchOne(byView)
-      if (outcome._tag === "Held") {
+      if (outcome._tag === "Passed") {
         return yield* new Unexpected({
           problem: `none of ${outcome.runs} runs breaks the version ${byView.name}; try more --seeds`
         })
@@ -117,7 +117,7 @@ const program = Effect.fnUntraced(function*(input: Input) {
   }
   if (Option.isNone(input.replay)) {
     const outcome = yield* searchOne(byLease)
-    if (outcome._tag === "Broken") {
+    if (outcome._tag === "Failed") {
       yield* output.broken(Simulation.format(outcome).replace(/\n\nreplay: .*$/, "\n"))
       yield* output.hint("replay:", `${replayLine(outcome.replay)} --fixed`)
       return yield* new Unexpected({ problem: `a run breaks the version ${byLease.name}` })

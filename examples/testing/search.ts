@@ -1,6 +1,6 @@
 /** The simulation of both versions, and the search for faults that break them. */
-import type { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import type { Membership } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import { type Fault, Simulation } from "@effect-gossip/testkit"
 import * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
@@ -64,10 +64,10 @@ export const search = Effect.fnUntraced(function*(
       faults: bounds,
       title: `a leader ${version.name}`
     })
-    if (outcome._tag === "Broken") return { ...outcome, runs: seed + 1 }
+    if (outcome._tag === "Failed") return { ...outcome, runs: seed + 1 }
     faults += outcome.faults
   }
-  return { _tag: "Held", runs: seeds, faults } satisfies Simulation.Held
+  return { _tag: "Passed", runs: seeds, faults } satisfies Simulation.Passed
 })
 
 /** Replays one run and records its timeline. */

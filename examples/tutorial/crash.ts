@@ -1,7 +1,7 @@
 import { Simulation } from "@effect-gossip/testkit"
 import { Effect } from "effect"
 
-Simulation.runUnsafe({ nodes: 5 }, (sim) =>
+Simulation.runSync({ nodes: 5 }, (sim) =>
   Effect.gen(function*() {
     yield* sim.advance("10 seconds")
     yield* sim.crash("n4")

@@ -4,7 +4,7 @@ import { App, Prices } from "./app.ts"
 
 const price = Prices.use((prices) => prices.get("tea")).pipe(Effect.map(Option.getOrNull))
 
-Simulation.runUnsafe({ nodes: 4, layer: App }, (sim) =>
+Simulation.runSync({ nodes: 4, layer: App }, (sim) =>
   Effect.gen(function*() {
     const everywhere = Effect.forEach(sim.running(), (name) => sim.on(name, price))
     yield* sim.advance("1 second")

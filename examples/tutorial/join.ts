@@ -1,7 +1,7 @@
 import { Simulation } from "@effect-gossip/testkit"
 import { Effect } from "effect"
 
-Simulation.runUnsafe({ nodes: 20 }, (sim) =>
+Simulation.runSync({ nodes: 20 }, (sim) =>
   Effect.gen(function*() {
     yield* sim.advance("10 seconds")
     yield* sim.join("new")

@@ -4,7 +4,7 @@ import { App, Prices } from "./app.ts"
 
 const price = Prices.use((prices) => prices.get("tea")).pipe(Effect.map(Option.getOrNull))
 
-Simulation.runUnsafe({ nodes: 3, layer: App }, (sim) =>
+Simulation.runSync({ nodes: 3, layer: App }, (sim) =>
   Effect.gen(function*() {
     yield* sim.advance("1 second")
     yield* sim.on("n0", Prices.use((prices) => prices.set("tea", 3)))

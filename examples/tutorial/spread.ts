@@ -11,7 +11,7 @@ const listen = Effect.fn(function*(name: string) {
   })
 })
 
-Simulation.runUnsafe({ nodes: 6, layer: App, parts: RumorMongering.layer() }, (sim) =>
+Simulation.runSync({ nodes: 6, layer: App, parts: RumorMongering.layer() }, (sim) =>
   Effect.gen(function*() {
     for (const name of sim.running()) yield* sim.on(name, listen(name))
     yield* sim.advance("1 second")

@@ -1,6 +1,6 @@
 /** Records a _trace_ of a few simulated nodes: a list of their messages and events, in the order of time. */
 import type { Address } from "@effect-gossip/core/Address"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import { Transport } from "@effect-gossip/core/Transport"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { Effect, Layer, type Scope } from "effect"
 import * as Interceptor from "../../packages/testkit/src/internal/interceptor.ts"
@@ -84,7 +84,7 @@ export const record = <R = never, E = never>(
       })
     )
 
-  return Simulation.runUnsafe(
+  return Simulation.runSync(
     { ...options, parts: ({ name }) => Layer.merge(layerOf(name), observed(name)) },
     (sim) =>
       Effect.gen(function*() {

@@ -1,6 +1,6 @@
 /** Simulates a small cluster in which many events happen within 20 seconds. All events depend only on the seed. */
 import { ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
-import { PNCounter } from "@effect-gossip/core/crdt/Crdt"
+import { PNCounter } from "@effect-gossip/core/Crdt"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
@@ -53,7 +53,7 @@ const incident = Effect.gen(function*() {
 
 /** Simulates the cluster with the given seed, and returns a hash of all events. */
 export const traceHash = (seed: number): string =>
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes,
     seed,
     trace: true,

@@ -1,5 +1,5 @@
 /** The processes of one cluster of `pnpm test:ops`, and the command that examines them. */
-import * as Overview from "@effect-gossip/core/observability/Overview"
+import * as Overview from "@effect-gossip/core/Overview"
 import { Console, Effect, FileSystem, Schema } from "effect"
 import { availableParallelism, loadavg } from "node:os"
 import * as Path from "node:path"

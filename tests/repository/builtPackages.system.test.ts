@@ -25,15 +25,15 @@ layer(Installed, { excludeTestServices: true, timeout: "1 minute" })("the built 
   it.effect("give the same values through the index and through the path of a module", () =>
     Effect.gen(function*() {
       const index = Fs.readFileSync(Path.join(root, "packages/core/src/index.ts"), "utf8")
-      const modules = Array.from(index.matchAll(/as (\w+) from "\.\/(.*)\.ts"/g), ([, name, path]) => [name, path])
+      const modules = Array.from(index.matchAll(/as (\w+) from "\.\/.*\.ts"/g), ([, name]) => name)
       const program = `import * as Core from "@effect-gossip/core"
         const different = []
-        for (const [name, path] of ${JSON.stringify(modules)}) {
-          const module = await import("@effect-gossip/core/" + path)
+        for (const name of ${JSON.stringify(modules)}) {
+          const module = await import("@effect-gossip/core/" + name)
           for (const key in { ...module, ...Core[name] }) if (module[key] !== Core[name][key]) different.push(key)
         }
         console.log(JSON.stringify(different))`
-      assert.sameMembers(modules.map(([name]) => name), Object.keys(Core))
+      assert.sameMembers(modules, Object.keys(Core))
       assert.deepStrictEqual(yield* resultOf([yield* write("same.mjs", program)]), [])
     }))
 

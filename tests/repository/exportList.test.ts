@@ -12,7 +12,7 @@ import { assert, expect, it } from "vitest"
 import { hasAddOns, packageFolders, read } from "../support/layout.ts"
 import { root } from "../support/processes.ts"
 
-/** Returns the import paths of a package, such as `core/topic/Topic`, each with its file. */
+/** Returns the import paths of a package, such as `core/Topic`, each with its file. */
 const entriesOf = (folder: string): ReadonlyArray<{ readonly specifier: string; readonly file: string }> => {
   const name = path.basename(folder)
   const exports: Record<string, string | null> = JSON.parse(read(`${folder}/package.json`)).exports

@@ -11,7 +11,7 @@ type ErrorClass = new(...args: ReadonlyArray<unknown>) => Error
 const isErrorClass = (value: unknown): value is ErrorClass =>
   Predicate.isFunction(value) && value.prototype instanceof Error
 
-/** Loads a module by its name in the list, such as `core/topic/Topic`. */
+/** Loads a module by its name in the list, such as `core/Topic`. */
 const load = (specifier: string): Promise<Record<string, unknown>> => {
   const [name, ...rest] = specifier.split("/")
   const folder = packageFolders.find((each) => path.basename(each) === name)!

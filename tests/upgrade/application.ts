@@ -1,6 +1,6 @@
 /** The application that the upgrade test installs with each release: a map on disk, with an HTTP API. */
 import { Gossip, ReplicaStore, ReplicatedMap, Swim } from "@effect-gossip/core"
-import * as GossipHttp from "@effect-gossip/core/observability/GossipHttp"
+import * as GossipHttp from "@effect-gossip/core/GossipHttp"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"

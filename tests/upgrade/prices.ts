@@ -3,7 +3,7 @@
  * each price that it reads. Its arguments are its release, `old` or `new`, and a name that no other process has had.
  */
 import { Gossip, ReplicatedMap, Topic } from "@effect-gossip/core"
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Console, Effect, Layer, Schedule, Schema } from "effect"

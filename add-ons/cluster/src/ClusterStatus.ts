@@ -4,8 +4,8 @@
  * @stability unstable
  * @since 0.1.0
  */
-import type { GaveUp, GossipError } from "@effect-gossip/core/Gossip"
-import { Status as MemberStatus } from "@effect-gossip/core/membership/Membership"
+import type { GossipError, PermanentFailure } from "@effect-gossip/core/Gossip"
+import { Status as MemberStatus } from "@effect-gossip/core/Membership"
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -51,7 +51,7 @@ export class ClusterStatus extends Context.Service<ClusterStatus, {
   /** All registered runners, ordered by name. */
   readonly runners: Effect.Effect<ReadonlyArray<Runner>>
   /** Emits the current list of runners, and then the full list again after each change. */
-  readonly changes: Stream.Stream<ReadonlyArray<Runner>, GossipError<GaveUp>>
+  readonly changes: Stream.Stream<ReadonlyArray<Runner>, GossipError<PermanentFailure>>
   /**
    * Returns whether a member is no longer a runner of `GossipCluster`, and all its shards have new owners. A runner
    * that shuts down gracefully keeps each shard until its calls have ended.

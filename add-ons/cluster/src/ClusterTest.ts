@@ -29,7 +29,7 @@
  *
  * const greet = Effect.flatMap(Greeter.client, (greeter) => greeter("a").Greet())
  *
- * const exit = Simulation.run({ nodes: 3, layer: ClusterTest.layer(Greeters) }, (sim) =>
+ * const exit = Simulation.runSyncExit({ nodes: 3, layer: ClusterTest.layer(Greeters) }, (sim) =>
  *   Effect.gen(function*() {
  *     yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
  *     const runner = yield* ClusterTest.runnerOf(sim, Greeter, "a")
@@ -43,8 +43,8 @@
  * @stability unstable
  * @since 0.1.0
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import type { OpenError } from "@effect-gossip/core/replication/Replication"
+import { Membership } from "@effect-gossip/core/Membership"
+import type { OpenError } from "@effect-gossip/core/Replication"
 import * as Lease from "@effect-gossip/lease/Lease"
 import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"

@@ -40,11 +40,11 @@
  * @stability unstable
  * @since 0.1.0
  */
-import type { GaveUp, GossipError } from "@effect-gossip/core/Gossip"
-import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
-import type { PresenceLists } from "@effect-gossip/core/presence/Presence"
-import * as Presence from "@effect-gossip/core/presence/Presence"
-import type { SyncError } from "@effect-gossip/core/replication/Replication"
+import type { GossipError, PermanentFailure } from "@effect-gossip/core/Gossip"
+import type { LocalNode } from "@effect-gossip/core/LocalNode"
+import type { PresenceLists } from "@effect-gossip/core/Presence"
+import * as Presence from "@effect-gossip/core/Presence"
+import type { SyncError } from "@effect-gossip/core/Replication"
 import * as Entity from "effect/cluster/Entity"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -102,7 +102,7 @@ export interface EntityRegistry<V> {
   readonly entries: Effect.Effect<ReadonlyArray<Entry<V>>, SyncError>
 
   /** Starts with `Started` for each entity, and continues with each change. */
-  readonly changes: Stream.Stream<Change<V>, GossipError<GaveUp>>
+  readonly changes: Stream.Stream<Change<V>, GossipError<PermanentFailure>>
 
   /** Waits until this node has fetched the entries of the members. Fails as `awaitSynced` of `Presence` does. */
   readonly awaitSynced: Presence.Presence<string, V>["awaitSynced"]

@@ -11,8 +11,8 @@
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
-import type { OpenError } from "@effect-gossip/core/replication/Replication"
-import type { EndpointTaken, MemberRpcError } from "@effect-gossip/core/rpc/MemberRpc"
+import type { EndpointTaken, MemberRpcError } from "@effect-gossip/core/MemberRpc"
+import type { OpenError } from "@effect-gossip/core/Replication"
 import type { Lease } from "@effect-gossip/lease/Lease"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
 import type { ShardingConfig } from "effect/cluster/ShardingConfig"

@@ -17,7 +17,7 @@ const run = <E>(test: (sim: Sim, lines: Array<string>) => Effect.Effect<void, E>
   const lines: Array<string> = []
   const logger = Logger.layer([Logger.map(Logger.formatSimple, (line) => lines.push(line))])
   const options = cluster(3)
-  Simulation.runUnsafe(
+  Simulation.runSync(
     {
       ...options,
       seed: 1,

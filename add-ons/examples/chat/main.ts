@@ -1,7 +1,7 @@
 /** One process of the chat. On SIGINT or SIGTERM it hands its data over, and leaves the cluster. */
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
-import * as GossipHttp from "@effect-gossip/core/observability/GossipHttp"
+import * as GossipHttp from "@effect-gossip/core/GossipHttp"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Config, Effect, Layer } from "effect"

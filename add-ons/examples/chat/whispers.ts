@@ -1,5 +1,5 @@
 /** Private messages. Each one travels by RPC, and only to the processes of its recipient. */
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Context, Effect, Exit, Layer, PubSub, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { NotReached, Whisper } from "./model.ts"

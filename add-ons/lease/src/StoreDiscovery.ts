@@ -19,7 +19,7 @@
  */
 import { layerPart, makeWarn, markAsUsed, withinAtStop } from "@effect-gossip/core/AddOn"
 import { Address } from "@effect-gossip/core/Address"
-import { Discovery, type Registration, type Self } from "@effect-gossip/core/membership/Discovery"
+import { Discovery, type Registration, type Self } from "@effect-gossip/core/Discovery"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type * as Layer from "effect/Layer"

@@ -1,5 +1,5 @@
 import { Address, ClusterBus, Discovery, Heartbeat, Membership, Swim } from "@effect-gossip/core"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import { LeaseStore, StoreDiscovery } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault, Operation, type Simulation } from "@effect-gossip/testkit"

@@ -27,7 +27,7 @@ const runsOf = (
     })
     return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), LeaseTest.layer())
   }
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes, gossip: { seeds: nodes }, layer },
     (sim) => Effect.gen(() => program(sim, () => runner))
   )
@@ -38,7 +38,7 @@ describe("Lease.cron", () => {
   it("runs once for each time, although the two candidates have no link", () => {
     const runners: Array<string> = []
     const job = (name: string) => Lease.cron("job", "*/20 * * * * *", Effect.sync(() => runners.push(name)))
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 4, layer: LeaseTest.layer(), gossip: { seeds: ["n0", "n1"] }, faults: [Fault.missingLink("n0", "n3")] },
       Effect.fnUntraced(function*(sim) {
         for (const name of ["n3", "n0"]) {
@@ -122,7 +122,7 @@ describe("Lease.cron", () => {
   })
 
   it.each(["every day", "0 0 30 2 *"])("fails for the schedule %s", (schedule) => {
-    const { reason } = Simulation.runUnsafe(
+    const { reason } = Simulation.runSync(
       { nodes: 1, layer: LeaseTest.layer() },
       (sim) => sim.on("n0", Effect.flip(Lease.cron("report", schedule, Effect.void)))
     )

@@ -59,7 +59,7 @@ const simulate = (
     const job = Lease.cron("report", typeof schedule === "string" ? schedule : schedule(info), run, options)
     return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), LeaseTest.layer())
   }
-  Simulation.runUnsafe({ nodes, gossip: { seeds }, layer }, (sim) =>
+  Simulation.runSync({ nodes, gossip: { seeds }, layer }, (sim) =>
     Effect.gen(function*() {
       harms = yield* Queue.unbounded<readonly [string, "blocks" | "computes" | "kills"]>()
       const harm = Effect.flatMap(Queue.take(harms), ([node, kind]) =>
@@ -259,7 +259,7 @@ describe("Lease.cron on two nodes", () => {
     const job = Lease.cron("report", base.schedule, Effect.andThen(Effect.sync(() => starts++), Effect.never), {
       maxAttempts: 1
     })
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       sim.on(
         "n0",
         Effect.gen(function*() {
@@ -292,7 +292,7 @@ describe("Lease.cron on two nodes", () => {
   })
 
   it("fails for a number of attempts below 1", () => {
-    const { reason } = Simulation.runUnsafe(
+    const { reason } = Simulation.runSync(
       { nodes: 1, layer: LeaseTest.layer() },
       (sim) => sim.on("n0", Effect.flip(Lease.cron("report", "* * * * *", Effect.void, { maxAttempts: 0 })))
     )

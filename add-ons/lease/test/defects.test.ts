@@ -19,18 +19,18 @@ describe("a defect in a simulated node", () => {
   }
 
   it.each(Object.keys(sources))("ends the run with the original error: %s", (source) => {
-    const defect = defectOf(Simulation.run({ nodes: 1, layer: App }, program(sources[source]!)))
+    const defect = defectOf(Simulation.runSyncExit({ nodes: 1, layer: App }, program(sources[source]!)))
     assert.include(defect, { source, node: "n0", cause: bug })
   })
 
   it("is not the typed error of a job", () => {
     const work = Effect.forkScoped(Lease.cron("report", "* * * * * *", Effect.fail(bug)))
-    Simulation.runUnsafe({ nodes: 1, layer: App }, program(work))
+    Simulation.runSync({ nodes: 1, layer: App }, program(work))
   })
 
   it("includes that of a job's finalizer during a stop", () => {
     const job = Lease.withLease("leader", Effect.ensuring(Effect.never, Effect.die(bug)))
-    const exit = Simulation.run(
+    const exit = Simulation.runSyncExit(
       { nodes: 1, layer: App },
       (sim) => Effect.andThen(program(Effect.forkScoped(job))(sim), sim.stop("n0"))
     )

@@ -5,7 +5,7 @@ import { Effect, Schema } from "effect"
 import type { Reasons } from "../../../packages/core/test/support/reasons.ts"
 import { fail } from "../src/errors.ts"
 
-type Ended = "Stopped" | "GaveUp"
+type Ended = "Stopped" | "PermanentFailure"
 
 describe("the type of an operation lists only its own reasons", () => {
   it("leases", () => {

@@ -1,5 +1,5 @@
 import { Status } from "@effect-gossip/core"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
@@ -36,7 +36,7 @@ describe("new nodes with another store", () => {
   }
 
   it("are not ready and take no lease until the old nodes stop", () =>
-    Simulation.runUnsafe(optionsOf(1), (sim) =>
+    Simulation.runSync(optionsOf(1), (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("3 seconds")
         for (const name of green) yield* sim.join(name)
@@ -51,7 +51,7 @@ describe("new nodes with another store", () => {
   it("step back if their first lookups have hidden the old nodes", () => {
     const service = ({ now, running }: Simulation.Lookup) =>
       running.filter((name) => now < 2000 || now > 2500 || green.includes(name))
-    Simulation.runUnsafe({ ...optionsOf(1), hosts: { service }, invariants: [] }, (sim) =>
+    Simulation.runSync({ ...optionsOf(1), hosts: { service }, invariants: [] }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("2 seconds")
         for (const name of green) yield* sim.join(name)
@@ -62,7 +62,7 @@ describe("new nodes with another store", () => {
   })
 
   it("cause no second holder if all nodes start at once", () =>
-    Simulation.runUnsafe(optionsOf(1, [...blue, ...green]), (sim) =>
+    Simulation.runSync(optionsOf(1, [...blue, ...green]), (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("8 seconds")
         assert.lengthOf(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), 3)
@@ -76,7 +76,7 @@ describe("new nodes with another store", () => {
         return (seed + index) % 2 === 0 ? Fault.pause(name, time) : Fault.crash(name, time)
       })
       // most of these deploys never finish, because the new nodes are not ready
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { ...optionsOf(seed), faults },
         (sim) =>
           sim.perform(deploys[seed % deploys.length]!).pipe(
@@ -90,7 +90,7 @@ describe("new nodes with another store", () => {
 
 it("finds a rival through a seed that has found it", () => {
   const other = otherStore()
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: blue,
     hosts: { first: ({ running }) => running.filter((name) => name === green[0]) },
     gossip: ({ name }) => ({ seeds: [green.indexOf(name) > 0 ? "first" : "n0"] }),
@@ -104,7 +104,7 @@ it("finds a rival through a seed that has found it", () => {
 })
 
 it("finds a rival behind a seed that uses no leases", () => {
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: ["n0", "n1"],
     gossip: { seeds: ["n0"] },
     layer: ({ name }) => name === "n0" ? Layer.empty : Layer.provide(Job, name === "n1" ? store() : otherStore())
@@ -122,7 +122,7 @@ it("finds a rival behind a seed that uses no leases", () => {
 it("only warns of a rival after its first minute", () => {
   const lines: Array<string> = []
   const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: 2,
     minimumLogLevel: "Warn",
     faults: [Fault.partition(["n1"], { for: "70 seconds" })],
@@ -145,7 +145,7 @@ it("only warns of a rival after its first minute", () => {
 
 it("tells two stores apart if the application gives `Random` a seed", () => {
   const seeded = Layer.effectContext(Random.withSeed(Layer.build(Lease.layer()), "fixed"))
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 2, layer: Layer.provide(seeded, LeaseStore.layerMemory) },
     (sim) =>
       Effect.gen(function*() {

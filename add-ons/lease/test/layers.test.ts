@@ -15,13 +15,13 @@ const layer = (duration = 3000) => Lease.layer({ duration })
 
 describe("Lease.layer", () => {
   const onNode = <A, E>(effect: Effect.Effect<A, E, Simulation.Services | Lease.Lease>) =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 3, layer: Layer.provideMerge(layer(), LeaseTest.layerStore) },
       (sim) => sim.on("n0", effect)
     )
 
   it("names LeaseTest if a simulated node has no store", () => {
-    const error = Simulation.runUnsafe({ nodes: 1 }, (sim) => sim.on("n0", Effect.flip(Layer.build(layer()))))
+    const error = Simulation.runSync({ nodes: 1 }, (sim) => sim.on("n0", Effect.flip(Layer.build(layer()))))
     assert.include(error.message, "LeaseTest")
   })
 
@@ -32,7 +32,7 @@ describe("Lease.layer", () => {
     })))
 
   it("takes its missing options from the service of the node", () =>
-    Simulation.runUnsafe({ nodes: 1, layer: Layer.provideMerge(layer(5000), LeaseTest.layerStore) }, (sim) =>
+    Simulation.runSync({ nodes: 1, layer: Layer.provideMerge(layer(5000), LeaseTest.layerStore) }, (sim) =>
       sim.on(
         "n0",
         Effect.gen(function*() {
@@ -43,7 +43,7 @@ describe("Lease.layer", () => {
       )))
 
   it("gets a working service while the last one closes", () =>
-    Simulation.runUnsafe({ nodes: 1, layer: LeaseTest.layerStore }, (sim) =>
+    Simulation.runSync({ nodes: 1, layer: LeaseTest.layerStore }, (sim) =>
       sim.on(
         "n0",
         Effect.gen(function*() {

@@ -16,7 +16,7 @@ import { leaseFormats } from "./formats/versions.ts"
 type Sim = Simulation.Simulation<Lease.Lease | LeaseStore.LeaseStore>
 
 const simulate = (nodes: number, program: (sim: Sim) => Effect.fn.Return<void, Error>) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     {
       nodes,
       layer: LeaseTest.layer(),

@@ -39,5 +39,5 @@ describe("a new node, while the store shows that the cluster runs", () => {
 
 it("no deploy loses a key or a delete if the nodes find each other through the lease store", () => {
   const found = Simulation.explore({ ...deploySearch, parts: ThroughStore, seeds: scaled(3, 1000) })
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })

@@ -18,7 +18,7 @@ type Sim = Simulation.Simulation<Lease.Lease>
 const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>) => {
   const lines: Array<string> = []
   const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-  Simulation.runUnsafe(
+  Simulation.runSync(
     {
       nodes: 2,
       layer: Layer.provideMerge(LeaseTest.layer(), logger),

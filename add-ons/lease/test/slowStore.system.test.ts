@@ -1,5 +1,5 @@
 import { Status, Swim } from "@effect-gossip/core"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import { Lease, StoreDiscovery } from "@effect-gossip/lease"
 import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
@@ -31,7 +31,7 @@ type Sim = Simulation.Simulation<Lease.Lease>
 type Options = Partial<Simulation.Options<Lease.Lease, Error>>
 
 const simulate = (latency: () => number, program: (sim: Sim) => Effect.fn.Return<void, Error>, options?: Options) =>
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: 2,
     layer: Layer.provide(Lease.layer(), slowStore(latency)),
     invariants: [LeaseTest.oneHolder],

@@ -8,7 +8,7 @@ type Sim = Simulation.Simulation<Lease.Lease>
 type Options = Partial<Simulation.Options<Lease.Lease, Error>>
 
 const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>, options?: Options) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 3, layer: LeaseTest.layer(), invariants: [LeaseTest.oneHolder], ...options },
     (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
   )

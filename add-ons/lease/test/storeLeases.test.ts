@@ -1,4 +1,4 @@
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as Lease from "@effect-gossip/lease/Lease"
 import * as LeaseStore from "@effect-gossip/lease/LeaseStore"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
@@ -18,7 +18,7 @@ type Store = LeaseStore.LeaseStore["Service"]
 type Options = Partial<Simulation.Options<Lease.Lease | LeaseStore.LeaseStore, Error>>
 
 const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>, options?: Options) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 3, layer: LeaseTest.layer(), invariants: [LeaseTest.oneHolder], ...options },
     (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
   )
@@ -132,7 +132,7 @@ describe("leases in a store", () => {
           return Effect.tap(store.compareAndSet(...write), Effect.sleep(answerDelay))
         })
     }))
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 2,
       seed: 1,
       faults,
@@ -432,7 +432,7 @@ describe("leases in a store", () => {
     }, { nodes: 2 }))
 
   it("keeps a serving node ready if its first lock comes right after the loss of the table", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, layer: LeaseTest.layerStore },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", Layer.build(Lease.layer()))

@@ -81,7 +81,7 @@ const seeds = scaled(30, 1000)
 
 it(`a lease in a store has one holder, in ${seeds} runs with deploys and faults`, { timeout: 3_600_000 }, () => {
   const found = explore(seeds, { kinds: ["Crash", "Pause", "ClockJump", "StoreOutage"], operations: Operation.kinds })
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })
 
 /** Random faults. In about half of the runs, the store is also down when the nodes first use it. */
@@ -165,7 +165,7 @@ const exploreLosses = (seeds: number) => {
 
 it("a lease has one holder although the store loses its records", { timeout: 3_600_000 }, () => {
   const found = exploreLosses(scaled(5, 1000))
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })
 
 it("a finished run is never due again while other jobs come and go", { timeout: 3_600_000 }, () => {
@@ -206,14 +206,14 @@ it("a finished run is never due again while other jobs come and go", { timeout: 
     settle: "3 seconds",
     maxShrinks: 0
   })
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })
 
 describe("the search finds a planted bug within 50 seeds", () => {
   const finds = (problem: string, plant: Plant.Plant, changeStore?: (store: Store) => Partial<Store>) => {
     const found = Plant.during(plant, () => explore(50, { kinds: ["Crash", "Pause", "StoreOutage"] }, changeStore))
     assert.include(Simulation.format(found), problem)
-    assert.strictEqual(found._tag, "Broken")
+    assert.strictEqual(found._tag, "Failed")
   }
   const twoHolders = "a lease has one holder"
 

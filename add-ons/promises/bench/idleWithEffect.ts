@@ -3,9 +3,9 @@
  * would load unused modules, and would make the comparison easier for the promises.
  */
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
-import * as Topic from "@effect-gossip/core/topic/Topic"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import * as Topic from "@effect-gossip/core/Topic"
 import * as Lease from "@effect-gossip/lease/Lease"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as GossipRateLimiter from "@effect-gossip/services/GossipRateLimiter"

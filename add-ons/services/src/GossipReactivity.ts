@@ -19,11 +19,11 @@
  * @stability unstable
  * @since 0.1.0
  */
-import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/broadcast/Broadcast"
-import type { Membership } from "@effect-gossip/core/membership/Membership"
-import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
-import type * as Presence from "@effect-gossip/core/presence/Presence"
-import type { PresenceLists } from "@effect-gossip/core/presence/Presence"
+import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/Broadcast"
+import type { LocalNode } from "@effect-gossip/core/LocalNode"
+import type { Membership } from "@effect-gossip/core/Membership"
+import type * as Presence from "@effect-gossip/core/Presence"
+import type { PresenceLists } from "@effect-gossip/core/Presence"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Hash from "effect/Hash"

@@ -1,5 +1,5 @@
 /** Leases and discovery in a PostgreSQL server whose synchronous standby takes over. */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import { Lease } from "@effect-gossip/lease"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as PgClient from "@effect/sql-pg/PgClient"

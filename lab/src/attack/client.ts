@@ -1,6 +1,6 @@
 /** A client for the handshake of the link layer. It can claim any name, and checks nothing. */
 import type { Address } from "@effect-gossip/core/Address"
-import type { Transport } from "@effect-gossip/core/transport/Transport"
+import type { Transport } from "@effect-gossip/core/Transport"
 import { Effect } from "effect"
 import * as Socket from "effect/socket/Socket"
 import * as Wire from "../wire.ts"

@@ -1,6 +1,6 @@
 /** The simulated cluster under attack. This module knows the true state, and compares the nodes with it. */
 import { Gossip, ReplicatedMap, Topic } from "@effect-gossip/core"
-import { isLive, type Member } from "@effect-gossip/core/membership/Membership"
+import { isLive, type Member } from "@effect-gossip/core/Membership"
 import { Simulation } from "@effect-gossip/testkit"
 import { Effect, Layer, Schema, type Scope, Stream } from "effect"
 import { defences } from "./defences.ts"
@@ -64,7 +64,7 @@ export class Cluster {
   /** Starts the nodes, fills the map and the topic, and then runs the program. */
   run<A, E>(seed: string, program: Effect.Effect<A, E, Scope.Scope>): A {
     const { frames, setting, wire } = this
-    return Simulation.runUnsafe({
+    return Simulation.runSync({
       seed,
       nodes: honest,
       parts: () => frames.layer.pipe(Layer.provideMerge(defences(setting)), Layer.provide(wire.layer)),

@@ -1,7 +1,7 @@
 /** The layers that defend a node in each setting. The keys are fixed, so that runs can be repeated. */
 import { Swim } from "@effect-gossip/core"
-import * as SealedTransport from "@effect-gossip/core/transport/SealedTransport"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import * as SealedTransport from "@effect-gossip/core/SealedTransport"
+import { Transport } from "@effect-gossip/core/Transport"
 import { Effect, Layer, Redacted } from "effect"
 import type { Setting } from "./model.ts"
 

@@ -1,5 +1,5 @@
 /** Forges updates, rumors, writes and requests. */
-import type { Member } from "@effect-gossip/core/membership/Membership"
+import type { Member } from "@effect-gossip/core/Membership"
 import { crc32 } from "node:zlib"
 import { wireVersion } from "../../../packages/core/src/internal/encoding/formatVersion.ts"
 import * as Wire from "../wire.ts"

@@ -1,9 +1,9 @@
 /** Runs one attack against a new simulated cluster. */
 import * as Address from "@effect-gossip/core/Address"
-import type { BroadcastError } from "@effect-gossip/core/broadcast/Broadcast"
+import type { BroadcastError } from "@effect-gossip/core/Broadcast"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { MembershipError } from "@effect-gossip/core/membership/Membership"
-import type { ReplicationError } from "@effect-gossip/core/replication/Replication"
+import type { MembershipError } from "@effect-gossip/core/Membership"
+import type { ReplicationError } from "@effect-gossip/core/Replication"
 import type { SimulationError } from "@effect-gossip/testkit/Simulation"
 import { Clock, Effect } from "effect"
 import { type Attacker, makeAttacker } from "./attacker.ts"

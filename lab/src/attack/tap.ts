@@ -1,5 +1,5 @@
 import type { Address } from "@effect-gossip/core/Address"
-import { type DatagramReceiver, Transport } from "@effect-gossip/core/transport/Transport"
+import { type DatagramReceiver, Transport } from "@effect-gossip/core/Transport"
 import { Effect, Layer } from "effect"
 import * as Interceptor from "../../../packages/testkit/src/internal/interceptor.ts"
 import { toRecord } from "./client.ts"

@@ -13,8 +13,8 @@ import {
   Swim,
   Topic
 } from "@effect-gossip/core"
-import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
-import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
+import { Broadcast } from "@effect-gossip/core/Broadcast"
+import type { LocalNode } from "@effect-gossip/core/LocalNode"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Context, Duration, Effect, Exit, Layer, References, Schedule, Schema, Scope, Stream } from "effect"
 import { combine } from "../../../packages/core/src/broadcast/internal/strategies/spreadReport.ts"

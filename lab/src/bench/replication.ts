@@ -3,7 +3,7 @@
  * rate. All nodes run in this process.
  */
 import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Swim, type Transport } from "@effect-gossip/core"
-import type { BindError } from "@effect-gossip/core/transport/Transport"
+import type { BindError } from "@effect-gossip/core/Transport"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Context, Effect, Exit, Layer, Option, References, Schedule, Schema, Scope } from "effect"
 import { strategies, type Strategy } from "./broadcast.ts"

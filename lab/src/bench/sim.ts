@@ -22,7 +22,7 @@ export const cluster = (options: { readonly nodes: number; readonly seconds: num
   const heapBefore = heap()
   // allow access to the host's clock, which is needed to time the simulator
   const simulation = { nodes, seed, atMost: "10 hours", hostAccess: "allow" } as const
-  return Simulation.runUnsafe(simulation, (sim) =>
+  return Simulation.runSync(simulation, (sim) =>
     Effect.gen(function*() {
       let wall = performance.now()
       const lap = () => {
@@ -88,7 +88,7 @@ export const speedup = async (runs: number) => {
   const test: Array<number> = []
   for (let run = 0; run <= runs; run++) {
     let start = performance.now()
-    VirtualTime.runUnsafe(program)
+    VirtualTime.runSync(program)
     const virtualMillis = performance.now() - start
     start = performance.now()
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))

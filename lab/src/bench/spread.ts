@@ -1,7 +1,7 @@
 /**
  * Measures how fast all nodes learn of joins, a crash and a leave.
  */
-import type { Member } from "@effect-gossip/core/membership/Membership"
+import type { Member } from "@effect-gossip/core/Membership"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { Duration, Effect } from "effect"
 import { toSvg } from "../output/vega.ts"
@@ -21,7 +21,7 @@ const step = 20
  * milliseconds, and a curve with the share of nodes that know of it.
  */
 export const measure = ({ nodes, seed }: { readonly nodes: number; readonly seed: string }) =>
-  Simulation.runUnsafe({ nodes, seed, atMost: "1 hour" }, (sim) =>
+  Simulation.runSync({ nodes, seed, atMost: "1 hour" }, (sim) =>
     Effect.gen(function*() {
       const curves: Array<Point> = []
       const share = (test: (members: ReadonlyArray<Member>) => boolean, except?: string) =>

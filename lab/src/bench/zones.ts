@@ -41,7 +41,7 @@ const run = ({ nodes, seed }: Options, hasZones: boolean) => {
     const messages = Stream.filter(yield* (yield* News).subscribe(), Topic.isMessage)
     yield* Effect.forkScoped(Stream.runForEach(messages, (m) => Effect.sync(() => delays.push(now() - m.payload.at))))
   }))
-  return Simulation.runUnsafe({
+  return Simulation.runSync({
     nodes: names,
     seed,
     start: false,

@@ -1,6 +1,6 @@
 /** `pnpm lab anti-entropy`: simple epidemics, compared with the theory. */
-import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
-import { uniform } from "@effect-gossip/core/broadcast/PeerSelection"
+import * as Broadcast from "@effect-gossip/core/Broadcast"
+import { uniform } from "@effect-gossip/core/PeerSelection"
 import { Effect } from "effect"
 import { Command } from "effect/cli"
 import * as BroadcastMachine from "../../../packages/core/src/broadcast/internal/machine.ts"

@@ -1,5 +1,5 @@
 /** `pnpm lab compare`: compares all strategies. */
-import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
+import * as Broadcast from "@effect-gossip/core/Broadcast"
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
 import { json, oneOf, plot, print, seed, several, threads, write } from "../flags/flags.ts"

@@ -19,14 +19,7 @@
  * without rumors.
  */
 import type { Address } from "@effect-gossip/core/Address"
-import type {
-  Arrival,
-  Host,
-  Rumor,
-  Strategy,
-  StrategyInstance,
-  StrategyMessage
-} from "@effect-gossip/core/broadcast/Strategy"
+import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "@effect-gossip/core/Strategy"
 
 export interface Options {
   /** The highest counter in state B. Default: ln ln n, rounded up. */

@@ -7,7 +7,7 @@
  * `retransmitMultiplier · ceil(log10(n + 1))` transmissions of a rumor, the node stops sending it. No node tells its
  * peers which rumors it has, so each node gets a rumor about eight times.
  */
-import type { Host, Rumor, Strategy, StrategyInstance } from "@effect-gossip/core/broadcast/Strategy"
+import type { Host, Rumor, Strategy, StrategyInstance } from "@effect-gossip/core/Strategy"
 
 export interface Options {
   /** Time between two rounds of gossip, in milliseconds. */

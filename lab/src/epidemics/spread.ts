@@ -11,8 +11,8 @@
  * Times are in rounds. In synchronous runs, a time is the number of the round. In asynchronous runs, it is the time
  * divided by the duration of a round.
  */
-import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
-import * as PeerSelection from "@effect-gossip/core/broadcast/PeerSelection"
+import * as Broadcast from "@effect-gossip/core/Broadcast"
+import * as PeerSelection from "@effect-gossip/core/PeerSelection"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as BroadcastMachine from "../../../packages/core/src/broadcast/internal/machine.ts"
 import { combine, type SpreadReport } from "../../../packages/core/src/broadcast/internal/strategies/spreadReport.ts"

@@ -2,7 +2,7 @@
  * Counts datagrams and connections by the size of the cluster. They cost a node more CPU time than bytes do, and each
  * connection also needs a key exchange.
  */
-import * as Topic from "@effect-gossip/core/topic/Topic"
+import * as Topic from "@effect-gossip/core/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Clock from "effect/Clock"
@@ -22,7 +22,7 @@ const maxP99Millis = 600
 
 /** Runs a program in a cluster whose nodes have joined 10 s ago. */
 const inCluster = <A, E>(nodes: number, seed: string, program: Simulation.Program<A, E, News>): A =>
-  Simulation.runUnsafe({ nodes, seed, layer: News.layer, link: { latency: 1 } }, (sim) =>
+  Simulation.runSync({ nodes, seed, layer: News.layer, link: { latency: 1 } }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "1 second" })
       yield* sim.advance("10 seconds")

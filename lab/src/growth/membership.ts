@@ -15,7 +15,7 @@ const maxMessages = 1500
 const joinAndLeave = (name: Protocols.Name, count: number, seed: string) => {
   const fresh = Protocols.get(name).layer({})
   const old = prefilled(fresh, departed(count))
-  return Simulation.runUnsafe(
+  return Simulation.runSync(
     { nodes: 5, seed, link: { latency: 1 }, parts: (node) => node.name === "new" ? fresh : old },
     Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* sim.advance("30 seconds")

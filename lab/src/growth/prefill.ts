@@ -1,7 +1,7 @@
 /** Starts nodes with a filled member table, because simulating thousands of joins takes too long. */
 import * as Address from "@effect-gossip/core/Address"
-import { MembershipProtocol } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import { MembershipProtocol } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -68,7 +68,7 @@ export const runFormed = <A, E, R = never, E2 = never>(
     (incarnation) =>
       updates ??= nodes.map(({ address, id }) => ({ _tag: "Alive", id, address, incarnation, protocolVersion }))
   )
-  return Simulation.runUnsafe(
+  return Simulation.runSync(
     {
       ...rest,
       ...(layer && { layer: inWaves(layer) }),

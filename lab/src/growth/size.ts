@@ -1,5 +1,5 @@
 /** Measures the traffic of a node against the size of its cluster, with a map in use. */
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"

@@ -1,6 +1,6 @@
 /** Measures the cost of deletes and of `awaitStable`. */
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -91,7 +91,7 @@ const partition: Row = {
   name: "partition",
   measure: ({ seed }) =>
     Effect.sync(() => {
-      const figures = Simulation.runUnsafe({ nodes: 4, seed, layer: Items.layer }, deleteApart)
+      const figures = Simulation.runSync({ nodes: 4, seed, layer: Items.layer }, deleteApart)
       return {
         work: "two deletes during a partition, 4 nodes",
         measured: `${figures.requests} requests`,
@@ -123,7 +123,7 @@ const stable: Row = {
   name: "stable",
   measure: ({ seed }) =>
     Effect.sync(() => {
-      const millis = Simulation.runUnsafe({ nodes: 5, seed, link: { latency: 1 }, layer: Items.layer }, writeStably)
+      const millis = Simulation.runSync({ nodes: 5, seed, link: { latency: 1 }, layer: Items.layer }, writeStably)
       return {
         work: "the wait until all of 5 nodes have a write, with 1 ms links",
         measured: `at most ${millis.max.toFixed(1)} ms`,

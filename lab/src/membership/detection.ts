@@ -148,7 +148,7 @@ const pollInterval = 100
 
 /** Runs a trial. The same options give the same results. */
 export const observe = (trial: Trial): Observation =>
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: trial.nodes,
     seed: trial.seed,
     link: { loss: trial.loss, latency: trial.latency },

@@ -1,9 +1,9 @@
 /** The membership protocols that the lab compares, keyed by their command-line names. */
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import type { MembershipProtocol } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import type { MembershipProtocol } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import type * as Layer from "effect/Layer"
 import * as Result from "effect/Result"
 import { parseMillis } from "../flags/durations.ts"

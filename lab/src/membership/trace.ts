@@ -1,5 +1,5 @@
 /** `pnpm lab trace`: prints the messages of a membership protocol while a node joins and crashes. */
-import { PhiDetector } from "@effect-gossip/core/membership/Heartbeat"
+import { PhiDetector } from "@effect-gossip/core/Heartbeat"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { Console, Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"

@@ -6,8 +6,8 @@
  * copies in synchronous rounds, and 1.79 in asynchronous ones. So the exact comparison is with the lab's asynchronous
  * runs. The comparison with the paper allows for this difference.
  */
-import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
-import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
+import { Broadcast } from "@effect-gossip/core/Broadcast"
+import * as RumorMongering from "@effect-gossip/core/RumorMongering"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -66,7 +66,7 @@ it(`${nodes} whole nodes have the residue and the traffic of table 1 of Demers e
   timeout: scaled(600_000, 3_600_000)
 }, () => {
   const rows = Published.tables[0]!.rows.filter(({ k }) => k <= 2)
-  const results = Simulation.runUnsafe(
+  const results = Simulation.runSync(
     { nodes, link: { latency: 1 }, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
     Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "1 second" })

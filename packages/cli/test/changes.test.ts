@@ -1,4 +1,4 @@
-import type { Event } from "@effect-gossip/core/node/Status"
+import type { Event } from "@effect-gossip/core/Status"
 import { assert, it } from "@effect/vitest"
 import { Changes } from "../src/internal/changes.ts"
 import { documentOf, overviewOf } from "./documents.ts"

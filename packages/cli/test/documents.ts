@@ -1,6 +1,6 @@
 /** Status documents for tests. */
-import type * as Status from "@effect-gossip/core/node/Status"
-import * as Overview from "@effect-gossip/core/observability/Overview"
+import * as Overview from "@effect-gossip/core/Overview"
+import type * as Status from "@effect-gossip/core/Status"
 import { report } from "../../dashboard/test/overviews.ts"
 import type { MemberStatus } from "../src/internal/memberStatus.ts"
 

@@ -1,4 +1,4 @@
-import { isLive } from "@effect-gossip/core/membership/Membership"
+import { isLive } from "@effect-gossip/core/Membership"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -8,7 +8,7 @@ const nodes = scaled(20, 50)
 const separated = nodes / 5
 
 const run = (seed: number) =>
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes,
     seed,
     link: { latency: { _tag: "Uniform", min: "1 millis", max: "20 millis" }, loss: 0.02, duplication: 0.01 },

@@ -1,6 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import { Transport } from "@effect-gossip/core/Transport"
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -80,7 +80,7 @@ const makeFrames = (
 
 describe("a node under hostile input", () => {
   it(`counts each of ${frames} random, truncated and mutated frames, without a defect or a restart`, () => {
-    Simulation.runUnsafe({ nodes: 3, seed: "hostile", atMost: "1 hour" }, (sim) =>
+    Simulation.runSync({ nodes: 3, seed: "hostile", atMost: "1 hour" }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const random = yield* Random.Random

@@ -97,7 +97,7 @@ describe("Dashboard", () => {
     }))
 
   it("shows all members from one node, with the measurement that a page has requested", async () => {
-    const response = Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    const response = Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.andThen(
         sim.until(sim.isAgreed, { atMost: "5 seconds" }),
         sim.on(

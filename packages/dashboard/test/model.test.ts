@@ -1,4 +1,4 @@
-import type * as Overview from "@effect-gossip/core/observability/Overview"
+import type * as Overview from "@effect-gossip/core/Overview"
 import { assert, describe, it } from "@effect/vitest"
 import * as Format from "../page/format.ts"
 import { commitTimesOf, summaryOf, typesOf } from "../page/model/entities.ts"

@@ -1,6 +1,6 @@
 /** Invented overviews, for tests and for screenshots. `tick` is the number of seconds since the first overview. */
-import type * as Status from "@effect-gossip/core/node/Status"
-import type * as Overview from "@effect-gossip/core/observability/Overview"
+import type * as Overview from "@effect-gossip/core/Overview"
+import type * as Status from "@effect-gossip/core/Status"
 
 const start = Date.UTC(2026, 0, 15, 9, 30)
 

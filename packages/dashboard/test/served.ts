@@ -1,5 +1,5 @@
 /** Serves the dashboard on loopback, and brings its page into each of its states. */
-import type * as Overview from "@effect-gossip/core/observability/Overview"
+import type * as Overview from "@effect-gossip/core/Overview"
 import { Dashboard } from "@effect-gossip/dashboard"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import axe from "axe-core"

@@ -11,7 +11,7 @@
  * @stability unstable
  * @since 0.1.0
  */
-import { HandshakeLimit } from "@effect-gossip/core/transport/Transport"
+import { HandshakeLimit } from "@effect-gossip/core/Transport"
 import { constTrue, constVoid } from "effect/Function"
 import type * as Http from "node:http"
 import type * as Net from "node:net"

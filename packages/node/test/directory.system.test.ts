@@ -1,5 +1,5 @@
 import { ReplicatedCrdt, ReplicatedMap, type Replication } from "@effect-gossip/core"
-import { GCounter } from "@effect-gossip/core/crdt/Crdt"
+import { GCounter } from "@effect-gossip/core/Crdt"
 import { NodeGossip } from "@effect-gossip/node"
 import { assert, it } from "@effect/vitest"
 import { Array, Context, Effect, Layer, Option, Schema } from "effect"

@@ -1,5 +1,5 @@
 import { Address, Gossip, SealedTransport, Swim } from "@effect-gossip/core"
-import { type BindError, Transport } from "@effect-gossip/core/transport/Transport"
+import { type BindError, Transport } from "@effect-gossip/core/Transport"
 import { LimitedHttpServer, NodeGossip, TlsTransport } from "@effect-gossip/node"
 import { TcpEndpoint, UdpTransport } from "@effect-gossip/transport-udp"
 import { afterAll, assert, describe, it } from "@effect/vitest"

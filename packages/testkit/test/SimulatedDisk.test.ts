@@ -35,7 +35,7 @@ const both = <E>(name: string, program: Effect.Effect<void, E, Scope.Scope>): vo
 
 /** Crashes a process while it writes many entries. Returns the entries that are then on the disk. */
 const interrupted = (seed: string | number, writes = 20) =>
-  VirtualTime.runUnsafe(
+  VirtualTime.runSync(
     Effect.gen(function*() {
       const { disk, store } = yield* opened({ seed })
       yield* disk.setFaults({ latency: "10 millis" })
@@ -165,7 +165,7 @@ describe("SimulatedDisk", () => {
 
   it("after a crash during a write, the disk contains either all of the write or none of it", () => {
     const sizes = Array.from({ length: 20 }, (_, seed) =>
-      VirtualTime.runUnsafe(
+      VirtualTime.runSync(
         Effect.gen(function*() {
           const { disk, store } = yield* opened({ seed })
           for (let i = 0; i < 10; i++) yield* store.set(`a${i}`, "1")
@@ -278,7 +278,7 @@ describe("SimulatedDisk", () => {
 
   it("the seed decides which operations fail, whatever the latency", () => {
     const failed = (seed: number, faults: Partial<SimulatedDisk.Faults>) =>
-      VirtualTime.runUnsafe(
+      VirtualTime.runSync(
         Effect.gen(function*() {
           const { disk, store } = yield* opened({ seed })
           yield* disk.setFaults({ writeFailures: 0.5, ...faults })

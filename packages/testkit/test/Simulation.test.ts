@@ -1,6 +1,6 @@
-import { Membership, Metrics as MembershipMetrics } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
+import { Membership, Metrics as MembershipMetrics } from "@effect-gossip/core/Membership"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
+import * as Swim from "@effect-gossip/core/Swim"
 import { assert, describe, it } from "@effect/vitest"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -21,7 +21,7 @@ const agree = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: 
 describe("Simulation", () => {
   it("with `trace`, the trace includes the membership changes even if nothing observes them", () => {
     const hashOf = (options: { readonly trace: boolean; readonly isObserved: boolean }) =>
-      Simulation.runUnsafe({ nodes: 2, start: false, trace: options.trace }, (sim) =>
+      Simulation.runSync({ nodes: 2, start: false, trace: options.trace }, (sim) =>
         Effect.gen(function*() {
           if (options.isObserved) yield* sim.observe(() => {})
           for (const { name } of sim.nodes) yield* sim.start(name)
@@ -36,7 +36,7 @@ describe("Simulation", () => {
   describe.each(["NodeCrashed", "DatagramSent"])("an observer that ends at the event %s", (tag) => {
     /** Crashes a node. Returns the events of `count` short observers in a row, and those of a lasting observer. */
     const observeCrash = (count: number) =>
-      Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+      Simulation.runSync({ nodes: 3 }, (sim) =>
         Effect.gen(function*() {
           const short: Array<SimulationEvent> = []
           const lasting: Array<SimulationEvent> = []
@@ -71,7 +71,7 @@ describe("Simulation", () => {
   })
 
   it("starts all nodes, and they join through the first node", () => {
-    const names = Simulation.runUnsafe({ nodes: 4 }, (sim) =>
+    const names = Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
         const took = yield* agree(sim)
         assert.isBelow(Duration.toMillis(took), 2000)
@@ -81,7 +81,7 @@ describe("Simulation", () => {
   })
 
   it("uses the given node names, and passes each name and index to the options function", () => {
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: ["x", "y"],
       gossip: (node, index) => ({ metadata: { a: new TextEncoder().encode(`${node.name}${index}`) } })
     }, (sim) =>
@@ -99,7 +99,7 @@ describe("Simulation", () => {
   })
 
   it("runs an effect with the services of a node", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         const self = yield* sim.on("n1", Membership.use((membership) => membership.self))
         assert.strictEqual(self.address, sim.nodes[1]!.address)
@@ -107,7 +107,7 @@ describe("Simulation", () => {
   })
 
   it("crashes a node without a leave message, and frees its address", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const before = sim.network.countersOf(sim.nodes[2]!.address).datagramsSent
@@ -122,7 +122,7 @@ describe("Simulation", () => {
   })
 
   it("stops a node and waits until it has left", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         yield* sim.stop("n2")
@@ -134,7 +134,7 @@ describe("Simulation", () => {
   })
 
   it("the nodes do not agree while one of them has an old incarnation of another node", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         yield* sim.crash("n2")
@@ -145,7 +145,7 @@ describe("Simulation", () => {
   })
 
   it("partitions a group from all other nodes, or from another group", () => {
-    Simulation.runUnsafe({ nodes: 4 }, (sim) =>
+    Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
         const [a, b, c] = sim.nodes.map((node) => node.address)
         const cut = yield* sim.partition(["n0"], ["n1"])
@@ -159,7 +159,7 @@ describe("Simulation", () => {
   })
 
   it("the metrics of its nodes are separate from the other metrics of the process", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("10 seconds")
         assert.isAtLeast(sim.count("n1", MembershipMetrics.probes, { result: "direct" }), 9)
@@ -169,7 +169,7 @@ describe("Simulation", () => {
   })
 
   it("runs the given membership protocol", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, parts: Swim.layer({ probeInterval: "100 millis", probeTimeout: "50 millis" }) },
       (
         sim
@@ -182,7 +182,7 @@ describe("Simulation", () => {
   })
 
   it("reports invalid arguments", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         assert.strictEqual(reasonOf(yield* Effect.flip(sim.crash("nobody"))), "UnknownNode")
         assert.strictEqual(reasonOf(yield* Effect.flip(sim.start("n0"))), "AlreadyRunning")
@@ -193,7 +193,7 @@ describe("Simulation", () => {
         assert.strictEqual(reasonOf(error), "NotReached")
         assert.include(error.message, "1s")
       }))
-    const exit = Simulation.run({ nodes: 1, gossip: { cluster: "" } }, () => Effect.void)
+    const exit = Simulation.runSyncExit({ nodes: 1, gossip: { cluster: "" } }, () => Effect.void)
     assert(Exit.isFailure(exit))
     const failed = Effect.runSync(Effect.flip(Effect.failCause(exit.cause)))
     assert.strictEqual(reasonOf(failed), "NotStarted")
@@ -201,7 +201,7 @@ describe("Simulation", () => {
   })
 
   it("`until` stops waiting after exactly `atMost`, whatever the start time", () => {
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         for (let i = 0; i < 100; i++) {
           yield* sim.advance(57.301 + i / 7)
@@ -215,7 +215,7 @@ describe("Simulation", () => {
 
   it("has the same trace for the same seed", () => {
     const run = (seed: number) =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: scaled(4, 8), seed, link: { loss: 0.1 } },
         (sim) =>
           Effect.as(sim.advance(scaled("5 seconds", "20 seconds")), sim.network).pipe(
@@ -229,8 +229,8 @@ describe("Simulation", () => {
   it("takes the options of a node that asks for a store, and a store on the simulated disk", () => {
     const options = { nodes: 1, gossip: { store: "byo" } } as const
     const parts = ReplicaStore.layerKeyValueStore()
-    assert.isTrue(Exit.isSuccess(Simulation.run({ ...options, parts }, () => Effect.void)))
-    assert.isTrue(Exit.isFailure(Simulation.run(options, () => Effect.void)))
+    assert.isTrue(Exit.isSuccess(Simulation.runSyncExit({ ...options, parts }, () => Effect.void)))
+    assert.isTrue(Exit.isFailure(Simulation.runSyncExit(options, () => Effect.void)))
   })
 
   it.effect("stops its nodes when its scope closes, also under Effect's TestClock", () =>

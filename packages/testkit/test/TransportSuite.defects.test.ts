@@ -27,7 +27,7 @@ datagrams((name, test) => {
         }
       )
     const program = test({ open, unreachable, settle: Effect.sleep(100) } as unknown as Fixture)
-    const exit = VirtualTime.run(program.pipe(Effect.scoped, Effect.provide(MemoryTransport.layerNetwork)))
+    const exit = VirtualTime.runSyncExit(program.pipe(Effect.scoped, Effect.provide(MemoryTransport.layerNetwork)))
     assert.include(String(exit), "no such peer")
   })
 })

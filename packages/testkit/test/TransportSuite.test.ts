@@ -1,6 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
-import * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
+import { Transport } from "@effect-gossip/core/Transport"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -45,14 +45,14 @@ const endings = Effect.fnUntraced(function*(sleeps: ReadonlyArray<number>) {
   return ended
 })
 
-describe("VirtualTime.run", () => {
+describe("VirtualTime.runSyncExit", () => {
   it("does not wait in real time while all fibers sleep", () => {
     const program = Effect.gen(function*() {
       const start = yield* Clock.currentTimeMillis
       yield* Effect.sleep("3 hours")
       return (yield* Clock.currentTimeMillis) - start
     })
-    assert.deepStrictEqual(VirtualTime.run(program), Exit.succeed(Duration.toMillis("3 hours")))
+    assert.deepStrictEqual(VirtualTime.runSyncExit(program), Exit.succeed(Duration.toMillis("3 hours")))
   })
 
   it("runs the whole program synchronously, and leaves no task on the real event loop", () => {
@@ -62,26 +62,26 @@ describe("VirtualTime.run", () => {
       Effect.repeat(Effect.andThen(Effect.yieldNow, step), Schedule.recurs(9)),
       Effect.repeat(step, { times: 9, schedule: Schedule.spaced("1 minute") })
     ], { concurrency: 2 })
-    assert.isTrue(Exit.isSuccess(VirtualTime.run(program)))
+    assert.isTrue(Exit.isSuccess(VirtualTime.runSyncExit(program)))
     assert.strictEqual(steps, 20)
   })
 
   it("returns failures, defects and interruptions", () => {
-    assert.deepStrictEqual(VirtualTime.run(Effect.fail("no")), Exit.fail("no"))
-    assert.deepStrictEqual(VirtualTime.run(Effect.delay(Effect.die("oh"), "1 second")), Exit.die("oh"))
-    const exit = VirtualTime.run(Effect.interrupt)
+    assert.deepStrictEqual(VirtualTime.runSyncExit(Effect.fail("no")), Exit.fail("no"))
+    assert.deepStrictEqual(VirtualTime.runSyncExit(Effect.delay(Effect.die("oh"), "1 second")), Exit.die("oh"))
+    const exit = VirtualTime.runSyncExit(Effect.interrupt)
     assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
   })
 
   it("starts the clock at the given epoch, or at a recent date", () => {
     const now = Clock.currentTimeMillis
-    assert.strictEqual(VirtualTime.runUnsafe(now), 1_767_225_600_000)
-    assert.strictEqual(VirtualTime.runUnsafe(now, { epoch: 1234 }), 1234)
+    assert.strictEqual(VirtualTime.runSync(now), 1_767_225_600_000)
+    assert.strictEqual(VirtualTime.runSync(now, { epoch: 1234 }), 1234)
   })
 
   it("the wall clock and the monotonic clock advance together", () => {
     const read = Effect.all([Clock.currentTimeMillis, Clock.currentTimeNanos, Clock.monotonicTimeNanos])
-    const [first, second] = VirtualTime.runUnsafe(Effect.gen(function*() {
+    const [first, second] = VirtualTime.runSync(Effect.gen(function*() {
       const first = yield* read
       yield* Effect.sleep("1500 micros")
       return [first, yield* read] as const
@@ -94,19 +94,19 @@ describe("VirtualTime.run", () => {
 
   it("gives the same random numbers for the same seed", () => {
     const draws = Effect.all([Random.next, Random.nextInt, Random.next])
-    const first = VirtualTime.runUnsafe(draws, { seed: 1 })
-    assert.deepStrictEqual(VirtualTime.runUnsafe(draws, { seed: 1 }), first)
-    assert.notDeepEqual(VirtualTime.runUnsafe(draws, { seed: 2 }), first)
+    const first = VirtualTime.runSync(draws, { seed: 1 })
+    assert.deepStrictEqual(VirtualTime.runSync(draws, { seed: 1 }), first)
+    assert.notDeepEqual(VirtualTime.runSync(draws, { seed: 2 }), first)
   })
 
   it("fails with Stuck when no fiber can continue", () => {
-    const reason = reasonOf(VirtualTime.run(Effect.andThen(Effect.sleep("2 seconds"), Effect.never)))
+    const reason = reasonOf(VirtualTime.runSyncExit(Effect.andThen(Effect.sleep("2 seconds"), Effect.never)))
     assert.deepInclude(reason, { _tag: "Stuck", elapsed: 2000 })
     assert.include(reason.message, "2 s after the start")
   })
 
   it("fails when the program waits for a promise", () => {
-    const reason = reasonOf(VirtualTime.run(Effect.promise(() => Promise.resolve(1))))
+    const reason = reasonOf(VirtualTime.runSyncExit(Effect.promise(() => Promise.resolve(1))))
     assert.strictEqual(reason._tag, "HostAccess")
     assert.include(reason.message, "Promise")
     assert.include(reason.message, "@effect-gossip/promises/testing")
@@ -118,18 +118,18 @@ describe("VirtualTime.run", () => {
     const program = Effect.never.pipe(
       Effect.ensuring(Effect.andThen(Effect.sleep("1 second"), Effect.sync(() => log.push("released"))))
     )
-    assert.strictEqual(reasonOf(VirtualTime.run(program))._tag, "Stuck")
+    assert.strictEqual(reasonOf(VirtualTime.runSyncExit(program))._tag, "Stuck")
     assert.deepStrictEqual(log, ["released"])
   })
 
   it("fails with NotFinished when the program waits forever and other fibers still run", () => {
     const program = Effect.scoped(Effect.andThen(counter, Effect.never))
-    assert.deepInclude(reasonOf(VirtualTime.run(program)), { _tag: "NotFinished", atMost: 86_400_000 })
-    assert.deepInclude(reasonOf(VirtualTime.run(program, { atMost: "5 seconds" })), { atMost: 5000 })
+    assert.deepInclude(reasonOf(VirtualTime.runSyncExit(program)), { _tag: "NotFinished", atMost: 86_400_000 })
+    assert.deepInclude(reasonOf(VirtualTime.runSyncExit(program, { atMost: "5 seconds" })), { atMost: 5000 })
   })
 
   it("allows a program that takes exactly `atMost`", () => {
-    assert.isTrue(Exit.isSuccess(VirtualTime.run(Effect.sleep("5 seconds"), { atMost: "5 seconds" })))
+    assert.isTrue(Exit.isSuccess(VirtualTime.runSyncExit(Effect.sleep("5 seconds"), { atMost: "5 seconds" })))
   })
 
   it.each([
@@ -145,7 +145,7 @@ describe("VirtualTime.run", () => {
       })
     ]
   ])("stops a loop that %s forever", (_, program: Effect.Effect<void, never, VirtualTime.VirtualTime>) => {
-    const reason = reasonOf(VirtualTime.run(Effect.andThen(Effect.sleep("1 second"), program), {
+    const reason = reasonOf(VirtualTime.runSyncExit(Effect.andThen(Effect.sleep("1 second"), program), {
       maxTasksPerInstant: 10_000
     }))
     assert.deepInclude(reason, { _tag: "Livelock", elapsed: 1000, limit: 10_000 })
@@ -158,28 +158,30 @@ describe("VirtualTime.run", () => {
         yield* Effect.sleep(1)
       }
     })
-    assert.isTrue(Exit.isSuccess(VirtualTime.run(program, { maxTasksPerInstant: 100 })))
+    assert.isTrue(Exit.isSuccess(VirtualTime.runSyncExit(program, { maxTasksPerInstant: 100 })))
   })
 
   it("a run can start another run", () => {
-    const inner = Effect.sync(() => VirtualTime.runUnsafe(Effect.as(Effect.sleep("1 hour"), "inner")))
+    const inner = Effect.sync(() => VirtualTime.runSync(Effect.as(Effect.sleep("1 hour"), "inner")))
     const program = Effect.gen(function*() {
       const start = yield* Clock.currentTimeMillis
       const result = yield* inner
       yield* Effect.sleep("1 second")
       return [result, (yield* Clock.currentTimeMillis) - start]
     })
-    assert.deepStrictEqual(VirtualTime.runUnsafe(program), ["inner", 1000])
+    assert.deepStrictEqual(VirtualTime.runSync(program), ["inner", 1000])
   })
 
   it("dies when given invalid options", () => {
     for (const options of [{ epoch: NaN }, { epoch: 0.5 }, { maxTasksPerInstant: 0 }, { atMost: Infinity }]) {
-      assert.deepInclude(reasonOf(VirtualTime.run(Effect.void, options)), { argument: Object.keys(options)[0]! })
+      assert.deepInclude(reasonOf(VirtualTime.runSyncExit(Effect.void, options)), {
+        argument: Object.keys(options)[0]!
+      })
     }
   })
 
   it("withLive fails if no real clock is available", () => {
-    assert.deepInclude(reasonOf(VirtualTime.run(TestClock.withLive(Clock.currentTimeMillis))), {
+    assert.deepInclude(reasonOf(VirtualTime.runSyncExit(TestClock.withLive(Clock.currentTimeMillis))), {
       argument: "withLive"
     })
   })
@@ -191,7 +193,7 @@ describe("VirtualTime sleeps", () => {
     { sleeps: Schema.Array(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 10 }))) },
     ({ sleeps }) => {
       const expected = sleeps.map((millis, i) => ({ millis, i })).sort((a, b) => a.millis - b.millis || a.i - b.i)
-      assert.deepStrictEqual(VirtualTime.runUnsafe(endings(sleeps)), expected.map(({ i }) => i))
+      assert.deepStrictEqual(VirtualTime.runSync(endings(sleeps)), expected.map(({ i }) => i))
     }
   )
 
@@ -200,12 +202,12 @@ describe("VirtualTime sleeps", () => {
       yield* Effect.sleep("1 nano")
       return yield* VirtualTime.VirtualTime.useSync((time) => Duration.millis(time.elapsedUnsafe()))
     })
-    assert.deepStrictEqual(VirtualTime.runUnsafe(program), Duration.micros(1n))
+    assert.deepStrictEqual(VirtualTime.runSync(program), Duration.micros(1n))
   })
 
   it("sleeps of 0 ms let other fibers run first", () => {
     const log: Array<string> = []
-    VirtualTime.runUnsafe(Effect.gen(function*() {
+    VirtualTime.runSync(Effect.gen(function*() {
       yield* Effect.forkChild(Effect.sync(() => log.push("other")))
       yield* Effect.sleep(0)
       log.push("self")
@@ -214,7 +216,7 @@ describe("VirtualTime sleeps", () => {
   })
 
   it("sleeps of infinite duration never end", () => {
-    assert.strictEqual(reasonOf(VirtualTime.run(Effect.sleep(Infinity)))._tag, "Stuck")
+    assert.strictEqual(reasonOf(VirtualTime.runSyncExit(Effect.sleep(Infinity)))._tag, "Stuck")
   })
 
   it("sleeps leave no timer when they are interrupted", () => {
@@ -226,12 +228,12 @@ describe("VirtualTime sleeps", () => {
       yield* Fiber.interruptAll(fibers)
       return [before, time.counters().pendingTimers]
     })
-    assert.deepStrictEqual(VirtualTime.runUnsafe(program), [1000, 0])
+    assert.deepStrictEqual(VirtualTime.runSync(program), [1000, 0])
   })
 
   it("sleeps let timeouts expire", () => {
     const program = Effect.timeoutOption(Effect.never, "30 seconds")
-    assert.isTrue(VirtualTime.runUnsafe(Effect.map(program, (option) => option._tag === "None")))
+    assert.isTrue(VirtualTime.runSync(Effect.map(program, (option) => option._tag === "None")))
   })
 })
 
@@ -452,7 +454,7 @@ const moving = (
 }
 
 describe("VirtualTime controlled by the program", () => {
-  moving((name, program) => it(name, () => VirtualTime.runUnsafe(program)))
+  moving((name, program) => it(name, () => VirtualTime.runSync(program)))
 })
 
 describe("VirtualTime controlled by the host", () => {

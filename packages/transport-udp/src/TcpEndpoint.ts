@@ -17,7 +17,7 @@
  * @since 0.1.0
  */
 import type { Address } from "@effect-gossip/core/Address"
-import { Cipher } from "@effect-gossip/core/transport/Cipher"
+import { Cipher } from "@effect-gossip/core/Cipher"
 import type {
   Closed,
   Connection,
@@ -28,7 +28,7 @@ import type {
   TransportError,
   UnknownHost,
   Unreachable
-} from "@effect-gossip/core/transport/Transport"
+} from "@effect-gossip/core/Transport"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Result from "effect/Result"

@@ -1,7 +1,7 @@
 import { Membership, Swim } from "@effect-gossip/core"
 import type * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import type { TransportError } from "@effect-gossip/core/transport/Transport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import { assert, describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"

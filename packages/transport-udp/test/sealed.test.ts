@@ -1,6 +1,6 @@
 import { SealedTransport, type Transport } from "@effect-gossip/core"
-import { Cipher } from "@effect-gossip/core/transport/Cipher"
-import { cipher as portable } from "@effect-gossip/core/transport/PortableCipher"
+import { Cipher } from "@effect-gossip/core/Cipher"
+import { cipher as portable } from "@effect-gossip/core/PortableCipher"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, type Redacted } from "effect"

@@ -3,8 +3,8 @@
  */
 import * as Address from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { Packet } from "@effect-gossip/core/transport/MemoryTransport"
-import type { TransportError } from "@effect-gossip/core/transport/Transport"
+import type { Packet } from "@effect-gossip/core/MemoryTransport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { it } from "@effect/vitest"
 import * as Effect from "effect/Effect"

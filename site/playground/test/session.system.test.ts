@@ -1,4 +1,4 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { expected } from "../src/run/methods.ts"

@@ -1,7 +1,7 @@
 /** One process of `pnpm add-ons bench calls`: the server or the client of a set-up. */
 import { GossipCluster } from "@effect-gossip/cluster"
 import { Gossip, Swim } from "@effect-gossip/core"
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { SqlLeaseStore } from "@effect-gossip/lease"
 import * as TlsTransport from "@effect-gossip/node/TlsTransport"
 import { UdpTransport } from "@effect-gossip/transport-udp"

@@ -1,6 +1,6 @@
 /** Describes a member's runner in the member's metadata. */
-import { isLive, type Member } from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
+import { isLive, type Member } from "@effect-gossip/core/Membership"
+import * as Metadata from "@effect-gossip/core/Metadata"
 import * as Runner from "effect/cluster/Runner"
 import * as RunnerAddress from "effect/cluster/RunnerAddress"
 import * as Schema from "effect/Schema"

@@ -52,14 +52,14 @@ const search = ({ hasKeys }: { readonly hasKeys: boolean }) =>
 
 it("the search finds a double payment if the caller tries again without a key", () => {
   const found = search({ hasKeys: false })
-  assert(found._tag === "Broken", Simulation.format(found))
+  assert(found._tag === "Failed", Simulation.format(found))
   const [, actual, expected] = /the balance of .*: expected (\d+) to equal (\d+)/.exec(found.problem) ?? []
   assert.isAbove(Number(actual), Number(expected), found.problem)
 })
 
 it("the accounts make each payment once, through crashes and outages", () => {
   const found = search({ hasKeys: true })
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })
 
 it("an acknowledged payment survives a partition and a crash", () => {

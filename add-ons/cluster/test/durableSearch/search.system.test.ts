@@ -11,7 +11,7 @@ it("durable entities lose and repeat nothing, and stay isolated, through faults 
   const totals = makeTotals()
   // Seeds 1 and 7 draw both kinds of kills, and hanging timers. Seed 0 draws neither, so more of its calls get answers.
   const found = Simulation.explore({ ...cluster, faults, seeds: [0, 1, 7], maxShrinks: 20, program: program(totals) })
-  assert.strictEqual(found._tag, "Held", Simulation.format(found))
+  assert.strictEqual(found._tag, "Passed", Simulation.format(found))
   assert.isAbove(totals.answers, totals.calls / 2)
   assert.isAbove(totals.timers, 10)
   assert.isAbove(totals.deletions, 0)

@@ -12,9 +12,12 @@ export interface RunOptions<R = never, E = never>
   readonly layer: Layer.Layer<R, E, Simulation.Services | Services>
 }
 
-/** Like `Simulation.run`, with Effect Cluster on each node. */
+/** Like `Simulation.runSyncExit`, with Effect Cluster on each node. */
 export const runCluster = <A, E, R = never, E2 = never>(
   { layer: application, leaseDuration, persistMessages, shardingConfig, ...options }: RunOptions<R, E2>,
   program: Simulation.Program<A, E, R | Services>
 ): Exit.Exit<A, E | Simulation.SimulationError | SimulatedNetworkError> =>
-  Simulation.run({ ...options, layer: layer(application, { leaseDuration, persistMessages, shardingConfig }) }, program)
+  Simulation.runSyncExit(
+    { ...options, layer: layer(application, { leaseDuration, persistMessages, shardingConfig }) },
+    program
+  )

@@ -76,7 +76,7 @@ it.each(Object.entries(bugs))("the search finds that %s", (_, { bounds, breaks, 
   const options = { ...cluster, invariants: cluster.invariants?.filter(({ name }) => name === breaks.name) }
   const search = { ...options, program, faults: { ...faults, ...bounds }, seeds: 60, maxShrinks: 0 }
   const found = Plant.during(plant, () => Simulation.explore(search))
-  assert(found._tag === "Broken")
+  assert(found._tag === "Failed")
   assert.include(found.problem, breaks.name)
   assert.strictEqual(Simulation.replay(options, found.replay, program)._tag, "Success", "the run fails without the bug")
 }, timeout)

@@ -1,6 +1,6 @@
 /** The program of a simulated run. It gives each process its users, and records faults and the ends of processes. */
 import { Membership } from "@effect-gossip/core"
-import { GCounter } from "@effect-gossip/core/crdt/Crdt"
+import { GCounter } from "@effect-gossip/core/Crdt"
 import { Fault, Operation } from "@effect-gossip/testkit"
 import { Effect, FiberSet, Schedule } from "effect"
 import { Chat, Visits } from "../chat.ts"

@@ -1,6 +1,6 @@
 /** Gives each node one lease service, however many layers ask for it. */
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
-import { LocalNode } from "@effect-gossip/core/node/LocalNode"
+import { LocalNode } from "@effect-gossip/core/LocalNode"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"

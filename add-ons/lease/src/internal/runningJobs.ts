@@ -17,8 +17,8 @@
  * any layer.
  */
 import { makeTimeBudget } from "@effect-gossip/core/AddOn"
-import { Lifecycle } from "@effect-gossip/core/lifecycle/Lifecycle"
-import { LocalNode } from "@effect-gossip/core/node/LocalNode"
+import { Lifecycle } from "@effect-gossip/core/Lifecycle"
+import { LocalNode } from "@effect-gossip/core/LocalNode"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

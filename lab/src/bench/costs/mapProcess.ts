@@ -3,8 +3,7 @@
  *
  * The command also runs this file on the packages of another commit, so it may import only public modules.
  */
-import * as Membership from "@effect-gossip/core/membership/Membership"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import { Membership, ReplicatedMap } from "@effect-gossip/core"
 import * as NodeGossip from "@effect-gossip/node/NodeGossip"
 import * as Effect from "effect/Effect"
 import { constVoid } from "effect/Function"

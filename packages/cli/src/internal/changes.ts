@@ -2,8 +2,8 @@
  * Finds the changes that the command `watch` prints, by comparing each overview of the cluster with the previous one.
  * An overview contains the current problems, and the status document of each node with its recent events.
  */
-import type { Event, Problem } from "@effect-gossip/core/node/Status"
-import type * as Overview from "@effect-gossip/core/observability/Overview"
+import type * as Overview from "@effect-gossip/core/Overview"
+import type { Event, Problem } from "@effect-gossip/core/Status"
 
 export type Change =
   | { readonly _tag: "Event"; readonly seenBy: string } & Event

@@ -5,8 +5,8 @@
  * members, a target acts as a "relay", and fetches the documents of those members. A node that was asked but has not
  * answered is called "silent".
  */
-import * as Status from "@effect-gossip/core/node/Status"
-import * as Overview from "@effect-gossip/core/observability/Overview"
+import * as Overview from "@effect-gossip/core/Overview"
+import * as Status from "@effect-gossip/core/Status"
 import * as Arr from "effect/Array"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -1,5 +1,5 @@
 /** Measures how long a message takes to reach all members, for the command `propagation` and for the dashboard. */
-import { Propagation } from "@effect-gossip/core/node/Status"
+import { Propagation } from "@effect-gossip/core/Status"
 import * as Effect from "effect/Effect"
 import { Failure } from "./failure.ts"
 import { askAll } from "./gather.ts"

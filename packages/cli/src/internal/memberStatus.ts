@@ -1,5 +1,5 @@
 /** Shows the status of a member. Each status has its own symbol, so that the output is also readable without colour. */
-import type * as Status from "@effect-gossip/core/node/Status"
+import type * as Status from "@effect-gossip/core/Status"
 import type { Screen } from "./layout.ts"
 
 export type MemberStatus = Status.Document["members"][number]["status"]

@@ -1,6 +1,6 @@
 /** Formats the problems of a cluster. Their messages and remedies come from the nodes and from `Overview.compare`. */
-import type { Problem } from "@effect-gossip/core/node/Status"
-import type * as Overview from "@effect-gossip/core/observability/Overview"
+import type * as Overview from "@effect-gossip/core/Overview"
+import type { Problem } from "@effect-gossip/core/Status"
 import * as Effect from "effect/Effect"
 import { listNames, type Screen, shorten, wrap } from "./layout.ts"
 import * as Output from "./output.ts"

@@ -16,7 +16,7 @@ it("with a broken ring, a write arrives in each map, also if the maps do not fit
     return Prices
   })
   const allMaps = Layer.mergeAll(maps[0]!.layer, ...maps.slice(1).map((map) => map.layer))
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: ["a", "b", "c", "d"],
     parts: Layer.merge(PeerSelection.layerRing, AntiEntropy.layerOnly),
     gossip: { replication: { antiEntropy: { interval: "10 millis" } } },

@@ -61,7 +61,7 @@ const ChoosesNobody = Layer.succeed(PeerSelection.PeerSelection, { name: "nobody
 
 /** Returns in which directions updates travel between two nodes, of which only `active` starts comparisons. */
 const directions = (data: keyof typeof spread, modes: { active: Mode; passive: Mode }, writers: Array<string>) =>
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: ["active", "passive"],
     layer: Layer.merge(NameMap.layer, NameSet.layer),
     parts: ({ name }) => name === "active" ? AntiEntropy.layerOnly : Layer.merge(AntiEntropy.layerOnly, ChoosesNobody),
@@ -112,7 +112,7 @@ describe("a node without rumors, in the mode pushPull", () => {
   })
 
   it("starts comparisons only while one of its topics spreads by anti-entropy alone", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: ["a", "b"], layer: NameMap.layer.pipe(Layer.provide(AntiEntropy.layerOnly)) },
       (sim) =>
         Effect.gen(function*() {
@@ -148,7 +148,7 @@ describe("with a ring", () => {
   for (const [mode, expected] of [["push", ["b", "c", "d"]], ["pull", ["d", "c", "b"]]] as const) {
     it(`${mode} brings a write of a to ${expected.join(", ")}, in this order`, () => {
       const gossip = { replication: { antiEntropy: { mode } } }
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes, parts, gossip, link: { latency: "5 millis" }, layer: NameMap.layer },
         (sim) =>
           Effect.gen(function*() {
@@ -167,7 +167,7 @@ describe("with a ring", () => {
   const wait = { atMost: "100 seconds", every: "1 second" } as const
 
   it("a write arrives although only every second node has opened the map", () => {
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes,
       parts,
       gossip: { replication: { antiEntropy: { interval } } },
@@ -181,7 +181,7 @@ describe("with a ring", () => {
 
   it("a write arrives although a link of the ring is missing", () => {
     const gossip = { replication: { antiEntropy: { mode: "push", interval } } } as const
-    Simulation.runUnsafe({ nodes, parts, gossip, layer: NameMap.layer }, (sim) =>
+    Simulation.runSync({ nodes, parts, gossip, layer: NameMap.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("3 seconds")
         yield* sim.inject(Fault.missingLink("a", "b"))

@@ -8,7 +8,7 @@ export const runPair = <A, E>(
   strategies: readonly [Simulation.Parts, Simulation.Parts],
   program: (sim: Simulation.Simulation) => Effect.Effect<A, E>
 ) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 2, parts: (_, index) => strategies[index]!, gossip: { broadcast: { antiEntropy: { mode: "off" } } } },
     (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "5 seconds" }), program(sim))
   )

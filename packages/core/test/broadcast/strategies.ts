@@ -2,10 +2,10 @@
  * Strategies for the conformance suite: each strategy with its default options, and variants that use its other
  * mechanisms.
  */
-import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
-import * as DirectMailWithRepair from "@effect-gossip/core/broadcast/DirectMailWithRepair"
-import * as PushThenPull from "@effect-gossip/core/broadcast/PushThenPull"
-import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
+import * as DirectMail from "@effect-gossip/core/DirectMail"
+import * as DirectMailWithRepair from "@effect-gossip/core/DirectMailWithRepair"
+import * as PushThenPull from "@effect-gossip/core/PushThenPull"
+import * as RumorMongering from "@effect-gossip/core/RumorMongering"
 import type * as BroadcastSuite from "./suite/BroadcastSuite.ts"
 
 export const strategies: { readonly [name: string]: BroadcastSuite.Options } = {

@@ -36,7 +36,7 @@ describe("Lifecycle", () => {
   it.each(["leave", "stop"])("runs the other handoffs if one has a defect, in a %s", (end) => {
     const given: Array<string> = []
     const layer = layerHandoff("n0", given).pipe(Layer.provide(layerHandoff("n0", given)), Layer.provide(Broken))
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, allowDefects: true, layer: (_, index) => index === 1 ? layer : Layer.empty },
       (sim) =>
         Effect.gen(function*() {
@@ -53,7 +53,7 @@ describe("Lifecycle", () => {
     const layer = Layer.effectDiscard(
       Lifecycle.Lifecycle.use(({ isJoining, onRefusal }) => onRefusal(() => !isJoining() && throws()))
     )
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, allowDefects: true, layer: (_, index) => index === 1 ? layer : Layer.empty },
       (sim) =>
         Effect.gen(function*() {
@@ -65,7 +65,7 @@ describe("Lifecycle", () => {
 
   it("gives an application's data to a member that stays, once for each leave", () => {
     const given: Array<string> = []
-    Simulation.runUnsafe({ nodes: 4, layer: layerHandoff("n1", given) }, (sim) =>
+    Simulation.runSync({ nodes: 4, layer: layerHandoff("n1", given) }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("5 seconds")
         yield* sim.stop("n3")
@@ -145,7 +145,7 @@ describe("Lifecycle", () => {
 
   it("names the member that has accepted a node, and the cause that keeps another node out", () => {
     const gossip = (_: unknown, index: number) => ({ cluster: index === 2 ? "other" : "shop" })
-    Simulation.runUnsafe({ nodes: 3, gossip }, (sim) =>
+    Simulation.runSync({ nodes: 3, gossip }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("10 seconds")
         const accepted = yield* sim.on("n1", Lifecycle.Lifecycle)

@@ -36,7 +36,7 @@ const run = <A, E>(given: Given, program: (sim: Sim) => Effect.Effect<A, E>) => 
     ...exists && name !== "founder" && existing
   })
   const { layer = Flags.layer, nodes = 2, parts } = given
-  return Simulation.runUnsafe(
+  return Simulation.runSync(
     { nodes, layer, parts, gossip, hosts: given.hosts ?? hosts },
     (sim) =>
       Effect.gen(function*() {
@@ -168,7 +168,7 @@ it.each([["unknown", 0], ["existing", 1]] as const)(
   "with `%s`, the first read at the only seed finds %i keys after a crash",
   (state, expected) => {
     let initialClusterState: typeof state = "unknown"
-    const size = Simulation.runUnsafe(
+    const size = Simulation.runSync(
       { nodes: 3, layer: Flags.layer, gossip: () => ({ seeds: ["n0"], initialClusterState }) },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n1", Flags.use((flags) => flags.set("sale", true)))
@@ -191,7 +191,7 @@ describe("with roles", () => {
     ({ seeds: ["worker"], initialClusterState: name === "new" ? "existing" : "unknown" }) as const
 
   it("with `existing`, a new node waits for the only node with the map, which is alive but does not answer", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: ["worker", "old", "new"], start: false, layer, gossip },
       (sim) =>
         Effect.gen(function*() {

@@ -11,7 +11,7 @@ const joinWith = (listed: ReadonlyArray<string>) => {
     Discovery.layerEffect(Effect.succeed(listed)),
     Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
   )
-  return Simulation.runUnsafe(
+  return Simulation.runSync(
     {
       nodes: ["old", "new"],
       hosts: { "old.local": ["old"], "new.local": ["new"] },

@@ -28,7 +28,7 @@ const simulate = <A, E>(
       connect: (to) => Effect.suspend(() => inner.connect(addresses.get(route(to)) ?? to))
     }))
   )
-  return Simulation.runUnsafe({ ...options, start: false, layer: Stock.layer, parts: Forwarding }, (sim) => {
+  return Simulation.runSync({ ...options, start: false, layer: Stock.layer, parts: Forwarding }, (sim) => {
     for (const { address, name } of sim.nodes) addresses.set(name, address)
     return program(sim)
   })

@@ -1,5 +1,5 @@
 import { Heartbeat, Membership, Readiness, ReplicaStore, ReplicatedMap, Status, Swim } from "@effect-gossip/core"
-import { type Connection, Transport } from "@effect-gossip/core/transport/Transport"
+import { type Connection, Transport } from "@effect-gossip/core/Transport"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { describe, expect, it } from "vitest"
@@ -10,7 +10,7 @@ const isReady = Readiness.Readiness.use(({ isReady }) => isReady)
 const loseDatabase = Readiness.Readiness.use(({ add }) => add("database", "the database does not answer"))
 
 it("a refused node stays unready while the old node misses a condition of its application", () =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 1, parts: ({ name }) => name === "new" ? Heartbeat.layer() : Swim.layer() },
     Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
       yield* sim.advance("1 second")
@@ -22,7 +22,7 @@ it("a refused node stays unready while the old node misses a condition of its ap
   ))
 
 it("a refusal by a node that has left does not hold a new node up", () =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 1, gossip: { joinTimeout: 3000 }, parts: ({ name }) => name === "new" ? Heartbeat.layer() : Swim.layer() },
     Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
       yield* sim.advance("1 second")
@@ -39,14 +39,14 @@ describe("with `existing`, a node can open a new map", () => {
 
   it("if a node that has been ready lacks the map", () => {
     const layer = ({ name }: Simulation.SimulatedNode) => name === "n1" ? Flags.layer : Layer.empty
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, gossip, layer },
       (sim: Simulation.Simulation<never>) => sim.until(sim.peek("n1", isReady), { atMost: "5 seconds" })
     )
   })
 
   it("without any member, once it has been ready itself", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, gossip },
       Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
         yield* sim.advance("3 seconds")
@@ -62,7 +62,7 @@ it.each([
 ])("the last node that stops while DNS fails %s", (_title, store, expected) => {
   const lines: Array<string> = []
   const parts = Layer.merge(store, Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 1, layer: Flags.layer, gossip: { seeds: ["shop:7946"], joinTimeout: 0 }, parts, minimumLogLevel: "Error" },
     Effect.fnUntraced(function*(sim: Simulation.Simulation<Flags>) {
       yield* sim.advance("1 second")
@@ -96,7 +96,7 @@ describe("if `verifyNames` rejects a certificate", () => {
       ["old", "ignores a node that has never been ready", "existing", /^ready$/]
     ] as const
   )("at the %s node, the new node %s", (verifier, _title, initialClusterState, expected) => {
-    const [missing] = Simulation.runUnsafe(
+    const [missing] = Simulation.runSync(
       {
         nodes: ["old"],
         parts: ({ name }) => name === verifier ? rejectsNames : Layer.empty,
@@ -120,7 +120,7 @@ describe("with `existing`, a single node with a disk", () => {
     ] as const
   )("%s", (_title, atFirstStart, expected) => {
     let initialClusterState = atFirstStart
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 1, parts: ReplicaStore.layerKeyValueStore(), gossip: () => ({ initialClusterState }) },
       Effect.fnUntraced(function*(sim: Simulation.Simulation<never>) {
         yield* sim.advance("100 millis")
@@ -145,7 +145,7 @@ describe("each problem of a waiting node has a remedy", () => {
       ["if the cluster exists", { seeds: [], initialClusterState: "existing" }, /start one node without/]
     ] as const
   )("%s", (_title, options, expected) => {
-    const { problems } = Simulation.runUnsafe(
+    const { problems } = Simulation.runSync(
       { nodes: 2, gossip: ({ name }) => name === "n1" ? options : {}, faults: [Fault.lookups({ failures: 1 })] },
       (sim) => Effect.andThen(sim.advance("1 minute"), sim.peek("n1", Status.Status.use(({ get }) => get)))
     )

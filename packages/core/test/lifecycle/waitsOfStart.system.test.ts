@@ -1,6 +1,6 @@
 /** Starts that must not wait for too long, or must say whom they wait for. */
 import { Readiness, ReplicaStore, ReplicatedCrdt, ReplicatedMap, Transport } from "@effect-gossip/core"
-import { ORSet } from "@effect-gossip/core/crdt/Crdt"
+import { ORSet } from "@effect-gossip/core/Crdt"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { Duration, Effect, Layer, Schema, type Scope } from "effect"
 import { assert, describe, expect, it } from "vitest"
@@ -11,7 +11,7 @@ describe("after the death of the introducer", () => {
   const WarmingUp = Layer.effectDiscard(Readiness.Readiness.use(({ add }) => add("warm", "the cache is cold")))
 
   it("a new map does not wait for an introducer that has been dead for five minutes", () => {
-    const size = Simulation.runUnsafe(
+    const size = Simulation.runSync(
       { nodes: 2, layer: ({ name }) => name === "new" ? WarmingUp : Layer.empty },
       Effect.fnUntraced(function*(sim) {
         yield* sim.join("new")
@@ -31,7 +31,7 @@ describe("with a full CRDT", () => {
   const names = ["n0", "n1", "n2"]
 
   it.each([0, 40_000])("all nodes are ready after they restart from their disks, %i ms apart", (gap) => {
-    const ready = Simulation.runUnsafe(
+    const ready = Simulation.runSync(
       { nodes: names, layer: Notes.layer, parts: ReplicaStore.layerKeyValueStore(), gossip: { seeds: names } },
       Effect.fnUntraced(function*(sim) {
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
@@ -69,7 +69,7 @@ describe("beside a broken proxy", () => {
   it.each([0, 1, 2, 3, 4, 5])(
     "a new, empty cluster becomes ready although one node accepts no connections (seed %i)",
     (seed) =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 3, seed, parts, gossip, hosts: { shop: ["n0", "n1"] }, layer: Flags.layer },
         (sim) =>
           Effect.gen(function*() {
@@ -91,7 +91,7 @@ describe("with disks", () => {
   it.each([2, 3])(
     "%i nodes are ready after a power failure, although DNS is down",
     (nodes) =>
-      Simulation.runUnsafe({ ...options, nodes }, (sim) =>
+      Simulation.runSync({ ...options, nodes }, (sim) =>
         Effect.gen(function*() {
           yield* sim.on("n0", Flags.use((flags) => flags.set("sale", true)))
           yield* sim.advance("30 seconds")
@@ -105,7 +105,7 @@ describe("with disks", () => {
   )
 
   it("a node with an old disk waits for DNS if it finds none of its members", () =>
-    Simulation.runUnsafe({ ...options, nodes: 2 }, (sim) =>
+    Simulation.runSync({ ...options, nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("30 seconds")
         yield* sim.stop("n1")
@@ -122,7 +122,7 @@ describe("with an unreachable heir", () => {
   const Late = Layer.provide(Flags.layer, Layer.effectDiscard(Effect.sleep("2 seconds")))
 
   it("a node with a new map names the member that it waits for", () => {
-    const missing = Simulation.runUnsafe(
+    const missing = Simulation.runSync(
       { nodes: ["seed", "near", "far", "new"], start: false, layer: ({ name }) => name === "new" ? Late : Layer.empty },
       Effect.fnUntraced(function*(sim) {
         for (const name of ["seed", "near", "far"]) yield* sim.start(name)
@@ -150,7 +150,7 @@ describe("if only the node `web` uses the maps", () => {
     before: (sim: Simulation.Simulation<never>) => Generator<Effect.Effect<unknown, E, Scope.Scope>, void>,
     options = {}
   ) =>
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: ["a", "b", "c", "web"],
       start: false,
       parts: ReplicaStore.layerKeyValueStore(),

@@ -13,7 +13,7 @@ describe("a cluster with Heartbeat", () => {
    * declared the member dead. `wrong` lists running members that were declared dead.
    */
   const crashes = (options: { readonly nodes: number; readonly loss: number; readonly seed: number }) =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       {
         nodes: options.nodes,
         seed: options.seed,
@@ -64,12 +64,12 @@ describe("a cluster with Heartbeat", () => {
       parts: Heartbeat.layer(),
       invariants: Invariant.membership({ within: bounds(5).detection })
     })
-    assert.strictEqual(exploration._tag, "Held", exploration._tag === "Broken" ? exploration.problem : undefined)
+    assert.strictEqual(exploration._tag, "Passed", exploration._tag === "Failed" ? exploration.problem : undefined)
   })
 
   it("sends at most two full datagrams per second, whatever the cluster size", () => {
     const bytes = (nodes: number) =>
-      Simulation.runUnsafe({ nodes, parts: Heartbeat.layer(), atMost: "1 hour" }, (sim) =>
+      Simulation.runSync({ nodes, parts: Heartbeat.layer(), atMost: "1 hour" }, (sim) =>
         Effect.gen(function*() {
           yield* sim.advance("30 seconds")
           const before = sim.network.totals()

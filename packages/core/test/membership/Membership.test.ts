@@ -1,12 +1,6 @@
-import {
-  isLive,
-  type Member,
-  Membership,
-  type MembershipEvent,
-  type Status
-} from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import { isLive, type Member, Membership, type MembershipEvent, type Status } from "@effect-gossip/core/Membership"
+import * as Metadata from "@effect-gossip/core/Metadata"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -30,7 +24,7 @@ const behaviour = <E>(
   options: Simulation.Options,
   program: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) => {
-  it(`${name} (virtual time)`, () => Simulation.runUnsafe({ seed: name, ...options, atMost: "2 days" }, program))
+  it(`${name} (virtual time)`, () => Simulation.runSync({ seed: name, ...options, atMost: "2 days" }, program))
   const { link, ...nodeOptions } = options
   it.effect(`${name} (TestClock)`, () =>
     Effect.flatMap(Simulation.make({ seed: name, ...nodeOptions }), program).pipe(

@@ -6,7 +6,7 @@ import * as Stream from "effect/Stream"
 import * as Heartbeat from "../../src/membership/Heartbeat.ts"
 
 const run = <A, E, R>(program: (sim: Simulation.Simulation) => Effect.Effect<A, E, R>) =>
-  Simulation.runUnsafe({ nodes: 4, parts: Heartbeat.layer(), atMost: "1 hour" }, program as never) as A
+  Simulation.runSync({ nodes: 4, parts: Heartbeat.layer(), atMost: "1 hour" }, program as never) as A
 
 const phiOf = (sim: Simulation.Simulation, id: string) =>
   sim.on("n0", Heartbeat.PhiDetector.use((detector) => detector.phi(id)))

@@ -1,4 +1,4 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -12,7 +12,7 @@ const stateOf = (sim: Simulation.Simulation, name: string) =>
 
 describe("Quorum", () => {
   it("the quorum is lost in the smaller part of a partition, and returns after the partition has healed", () => {
-    Simulation.runUnsafe({ nodes: 5, ...options }, (sim) =>
+    Simulation.runSync({ nodes: 5, ...options }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const told: Array<string> = []
@@ -48,7 +48,7 @@ describe("Quorum", () => {
 
   it("emits a change when a dead voter is forgotten, even if the node knows the voter only from an update about its death", () => {
     const parts = ClusterBus.layer({ nodeTimeout: "2 seconds", deadRetention: "30 seconds" })
-    Simulation.runUnsafe({ nodes: 4, ...options, parts }, (sim) =>
+    Simulation.runSync({ nodes: 4, ...options, parts }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.crash("n3")
@@ -73,7 +73,7 @@ describe("Quorum", () => {
   })
 
   it("does not count nodes that do not vote", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       {
         nodes: 4,
         ...options,

@@ -2,9 +2,9 @@
  * The protocols under test, with options for the conformance suite. The time limits are computed from the parameters of
  * each protocol, so that they are valid for every cluster size.
  */
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import * as Swim from "@effect-gossip/core/Swim"
 import type * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"

@@ -5,7 +5,7 @@ import { assertAverage, average } from "./pushSum.ts"
 
 describe("a protocol of the application", () => {
   it("computes an average on 32 nodes", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 32, seed: 1, layer: average },
       (sim) => Effect.andThen(sim.advance("12 seconds"), assertAverage(sim))
     ))

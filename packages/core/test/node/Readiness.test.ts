@@ -148,7 +148,7 @@ describe("Readiness", () => {
           assert.isFalse(Context.get(node, Readiness.Readiness).hasBeenReadyUnsafe())
           yield* Effect.sleep("2 seconds")
           assert.isEmpty(yield* conditions)
-        }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+        }).pipe(Effect.scoped, VirtualTime.runSync))
     }
 
     const Failing = Layer.effectDiscard(Effect.delay(Effect.fail(new Error("no collector")), "1 second"))
@@ -175,7 +175,7 @@ describe("Readiness", () => {
           assert.deepStrictEqual(yield* conditions, ["started"])
           yield* Effect.sleep("2 seconds")
           assert.isEmpty(yield* conditions)
-        }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+        }).pipe(Effect.scoped, VirtualTime.runSync))
     }
 
     it("a node is not ready while its failed application releases its layers", () =>
@@ -185,7 +185,7 @@ describe("Readiness", () => {
         const node = yield* start((node) => Effect.ignore(Layer.launch(Gossip.provideNode(Failed, node))))
         yield* Effect.sleep("2 seconds")
         assert.deepStrictEqual(yield* Effect.provide(missing, node), ["started"])
-      }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+      }).pipe(Effect.scoped, VirtualTime.runSync))
 
     for (const position of ["first", "second"]) {
       it(`a shared node is not ready while an uncaught failure of the ${position} feature stops the other`, () =>
@@ -199,7 +199,7 @@ describe("Readiness", () => {
           })
           yield* Effect.sleep("2 seconds")
           assert.deepStrictEqual(yield* Effect.provide(missing, node), ["started"])
-        }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+        }).pipe(Effect.scoped, VirtualTime.runSync))
     }
 
     it("the node of a `ManagedRuntime` is ready after the build", async () => {
@@ -214,12 +214,12 @@ describe("Readiness", () => {
         const other = yield* start((node) => Layer.launch(Gossip.provideNode(layer, node)))
         yield* Effect.sleep("1 second")
         assert.isTrue(yield* Effect.provide(isReady, other))
-      }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+      }).pipe(Effect.scoped, VirtualTime.runSync))
 
     it("a plain node counts as started", () =>
       Effect.gen(function*() {
         assert.isTrue(yield* Effect.provide(isReady, yield* start((node) => Layer.launch(Layer.provide(App, node)))))
-      }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+      }).pipe(Effect.scoped, VirtualTime.runSync))
 
     it("a node that a fiber builds after the start is a plain node", () =>
       Effect.gen(function*() {
@@ -229,7 +229,7 @@ describe("Readiness", () => {
         })
         assert.isTrue(Context.get(later, Lifecycle.Lifecycle).mayBeReadyEarly)
         assert.isTrue(yield* Effect.provide(isReady, later))
-      }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+      }).pipe(Effect.scoped, VirtualTime.runSync))
 
     it("a layer can wait for the other conditions", () =>
       run(

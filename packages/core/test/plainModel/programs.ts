@@ -67,7 +67,7 @@ const simulate = <A>(
   { seed, skews, subject }: Program,
   test: (cluster: Cluster) => Effect.Effect<A, Error, Scope.Scope>
 ): A =>
-  Simulation.runUnsafe({ nodes: skews.length, seed, layer: subject.layer }, (sim) =>
+  Simulation.runSync({ nodes: skews.length, seed, layer: subject.layer }, (sim) =>
     Effect.gen(function*() {
       const clients = new Map<string, unknown>()
       for (const [index, name] of sim.running().entries()) {

@@ -3,7 +3,7 @@
  * violations between two checks.
  */
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
-import type { Member } from "@effect-gossip/core/membership/Membership"
+import type { Member } from "@effect-gossip/core/Membership"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { Simulation } from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"

@@ -17,7 +17,7 @@ describe("a search finds a planted bug and replays it", () => {
   for (const bug of bugs) {
     it(`${bug.name}: within ${bug.seeds} seeds`, () => {
       const found = find(bug, scaled(0, 300))
-      assert(found._tag === "Broken", Simulation.format(found))
+      assert(found._tag === "Failed", Simulation.format(found))
       assert.strictEqual(violated(found.cause), bug.violates)
       if (isScale) assert.isAtMost(found.faults.length, bug.faults, Fault.describe(found.faults))
       const again = replay(bug, found.replay, "planted")
@@ -36,7 +36,7 @@ describe("without planted bugs, the protocol passes the searches", () => {
     const seeds = scaled(5, Math.max(...those.map((bug) => bug.seeds)))
     it(`with ${seeds} seeds, for: ${those.map(({ name }) => name).join("; ")}`, () => {
       const held = control(search, seeds)
-      assert(held._tag === "Held", Simulation.format(held))
+      assert(held._tag === "Passed", Simulation.format(held))
       assert.strictEqual(held.runs, seeds)
     })
   }

@@ -1,5 +1,5 @@
 /** Runs searches with and without a planted bug. */
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import type { Bug, Search } from "./bugs.ts"

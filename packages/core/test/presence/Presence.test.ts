@@ -29,7 +29,7 @@ const documents = <A, E>(
 ) => sim.on(name, Documents.use(use))
 
 const run = <E>(nodes: number, program: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes, seed: 1, layer: Documents.layer },
     (sim: Sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "10 seconds" }), program(sim))
   )
@@ -179,7 +179,7 @@ describe("Presence", () => {
 
   it("a node's entries are removed when its presence layer closes, even if the node keeps running", () => {
     class Other extends Presence.Service<Other>()("test/Other", { key: Schema.String, value: Schema.Int }) {}
-    Simulation.runUnsafe({ nodes: 2, seed: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 2, seed: 1 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         let count = 0
@@ -210,7 +210,7 @@ describe("Presence", () => {
   it("entries that the schema of this node rejects are left out and counted", () => {
     class Text extends Presence.Service<Text>()("test/Mixed", { key: Schema.String, value: Schema.String }) {}
     class Numbers extends Presence.Service<Numbers>()("test/Mixed", { key: Schema.String, value: Schema.Int }) {}
-    Simulation.runUnsafe({ nodes: 2, seed: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 2, seed: 1 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         yield* Effect.forkScoped(sim.on(
@@ -245,7 +245,7 @@ describe("Presence", () => {
   })
 
   it("presence entries survive a defect in the node, and new entries can still be written", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 3, allowDefects: true, seed: 1, layer: Documents.layer },
       (sim) =>
         Effect.gen(function*() {

@@ -194,7 +194,7 @@ describe("a group in a cluster", () => {
   /** Ada is at `n1` and `n2`, and Bob is at `n1`. Returns what the subscribers at `n0` have seen after the fault. */
   const after = (fault: (sim: Sim) => Effect.Effect<unknown, Error>) => {
     const seen = { changes: [] as Array<string>, counts: [] as Array<number>, lists: [] as Array<Array<string>> }
-    Simulation.runUnsafe({ nodes: 3, seed: 1, layer: Users.layer }, (sim: Sim) =>
+    Simulation.runSync({ nodes: 3, seed: 1, layer: Users.layer }, (sim: Sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         yield* sim.on("n1", Users.use((users) => users.setAll([["ada", lobby], ["bob", lobby]])))
@@ -246,7 +246,7 @@ describe("a group in a cluster", () => {
 
   it("has the entries that the node held before the service opened", () => {
     class Other extends Presence.Service<Other>()("test/Other", { key: Schema.String, value: Schema.Int }) {}
-    Simulation.runUnsafe({ nodes: 2, seed: 1, layer: Other.layer }, (sim) =>
+    Simulation.runSync({ nodes: 2, seed: 1, layer: Other.layer }, (sim) =>
       Effect.gen(function*() {
         const publish = Users.use((users) => Effect.andThen(users.set("ada", lobby), Effect.never))
         yield* Effect.forkScoped(sim.on("n0", Effect.provide(publish, Users.layer)))

@@ -139,7 +139,7 @@ export const searchClocks = (from: number, to: number): string | undefined => {
   for (let seed = from; seed < to; seed++) {
     const hasDisks = seed % 2 === 0
     const options = { nodes: names, seed, gossip: { seeds: names }, layer: hasDisks ? withDisk : Pages.layer }
-    const exit = Simulation.run(options, (sim) => runSteps(sim, seed, hasDisks))
+    const exit = Simulation.runSyncExit(options, (sim) => runSteps(sim, seed, hasDisks))
     const problem = exit._tag === "Success" ? exit.value : Cause.pretty(exit.cause)
     if (problem !== undefined) return `seed ${seed}: ${problem}`
   }

@@ -1,6 +1,6 @@
 /** A cluster with one map, for the tests of the cluster time. */
 import { ReplicaStore, ReplicatedMap } from "@effect-gossip/core"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { Effect, Layer, Option, Schema } from "effect"
 

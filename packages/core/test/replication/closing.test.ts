@@ -1,5 +1,5 @@
 import { Presence, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
-import { GCounter } from "@effect-gossip/core/crdt/Crdt"
+import { GCounter } from "@effect-gossip/core/Crdt"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Fiber, Latch, Layer, Schema, Stream } from "effect"

@@ -1,6 +1,6 @@
 /** Tests the rule that the latest time wins. */
 import { ReplicatedMap } from "@effect-gossip/core"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Status } from "@effect-gossip/core/Status"
 import { Fault, Latency } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"

@@ -31,7 +31,7 @@ const slowStore = Layer.effect(
 
 /** Lets a test open and close the map at n0, whose peer n1 has the map too. */
 const run = <A, E>(test: (actions: Effect.Success<ReturnType<typeof actionsOf>>) => Effect.Effect<A, E, Scope.Scope>) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     {
       nodes: 2,
       allowDefects: true,

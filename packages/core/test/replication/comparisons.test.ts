@@ -1,6 +1,6 @@
 /** Tests how whole nodes compare their maps, and with which peers. */
 import { DirectMail, Gossip, PeerSelection } from "@effect-gossip/core"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import { Transport } from "@effect-gossip/core/Transport"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import * as Interceptor from "../../../testkit/src/internal/interceptor.ts"

@@ -21,7 +21,7 @@ type Collection = Layer.Layer<never, { readonly message: string }, Simulation.Se
 
 /** Starts a node with a collection. Returns the error, or `undefined` if the node has started. */
 const errorOf = (layer: Collection, gossip: Simulation.Options["gossip"]): string | undefined => {
-  const exit = Simulation.run({ nodes: 1, gossip, layer }, () => Effect.void)
+  const exit = Simulation.runSyncExit({ nodes: 1, gossip, layer }, () => Effect.void)
   return Exit.isFailure(exit) ? String(Cause.squash(exit.cause)) : undefined
 }
 
@@ -38,9 +38,9 @@ describe("if the largest entry does not fit into a message", () => {
     (_, layer, limits) => {
       const named = (gossip: Simulation.Options["gossip"]) => optionsIn(errorOf(layer, gossip))
       assert.deepStrictEqual(named({ maxRequestSize: small }), [...limits, "maxRequestSize"])
-      assert.deepStrictEqual(named({ replication: { maxChunk: small } }), [...limits, "maxChunk"])
-      const bothTooLow = { maxRequestSize: small, replication: { maxChunk: 2 * small } }
-      assert.deepStrictEqual(named(bothTooLow), [...limits, "maxChunk", "maxRequestSize"])
+      assert.deepStrictEqual(named({ replication: { maxChunkSize: small } }), [...limits, "maxChunkSize"])
+      const bothTooLow = { maxRequestSize: small, replication: { maxChunkSize: 2 * small } }
+      assert.deepStrictEqual(named(bothTooLow), [...limits, "maxChunkSize", "maxRequestSize"])
     }
   )
 

@@ -1,5 +1,5 @@
 /** Run with `pnpm test:scale -t "maps agree"`, or with `-t "replicas agree"`. */
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -73,7 +73,7 @@ describe("maps agree on the latest writes", { timeout: 3_600_000 }, () => {
       maxShrinks: 50,
       program
     })
-    assert(found._tag === "Held", Simulation.format(found))
+    assert(found._tag === "Passed", Simulation.format(found))
   })
 })
 
@@ -81,5 +81,5 @@ it("replicas agree and keep acknowledged writes after faults of all kinds, in 1,
   timeout: 3_600_000
 }, () => {
   const found = Simulation.explore({ ...replicaSearch({}), seeds: 1000 })
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })

@@ -11,7 +11,7 @@ const bytesSent = ({ network }: Simulation.Simulation) =>
 it("an idle cluster is quiet after 4,200 writers", { timeout: 600_000 }, () => {
   const layer = (_: unknown, index: number): Layer.Layer<never, unknown, Simulation.Services> =>
     index === 3 ? Layer.empty : Flags.layer
-  Simulation.runUnsafe({ nodes: 4, seed: 1, layer }, (sim) =>
+  Simulation.runSync({ nodes: 4, seed: 1, layer }, (sim) =>
     Effect.gen(function*() {
       const measure = Effect.gen(function*() {
         yield* sim.advance("70 seconds")

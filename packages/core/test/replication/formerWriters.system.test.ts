@@ -16,7 +16,7 @@ const bytesSent = ({ network }: Simulation.Simulation) =>
   network.totals().datagramBytesSent + network.totals().streamBytesSent
 
 it("a small counter stays exact through many processes with new names", () => {
-  Simulation.runUnsafe({ nodes: 3, seed: 1, parts, gossip, layer: Visits.layer }, (sim) =>
+  Simulation.runSync({ nodes: 3, seed: 1, parts, gossip, layer: Visits.layer }, (sim) =>
     Effect.gen(function*() {
       for (let count = 0; count < 60; count++) {
         yield* replace(sim, count)
@@ -29,7 +29,7 @@ it("a small counter stays exact through many processes with new names", () => {
 })
 
 it("the cost of a join does not grow with the number of former processes", () => {
-  Simulation.runUnsafe({ nodes: 3, seed: 1, parts, gossip, layer: Flags.layer }, (sim) =>
+  Simulation.runSync({ nodes: 3, seed: 1, parts, gossip, layer: Flags.layer }, (sim) =>
     Effect.gen(function*() {
       let count = 0
       const deploy = Effect.gen(function*() {

@@ -34,7 +34,7 @@ describe("the memory of a map", () => {
       open: (name) =>
         name === Entries.key ? Effect.succeed({ load, commit: () => Effect.void }) : ReplicaStore.memory.open(name)
     })
-    Simulation.runUnsafe({ nodes: 1, layer: Layer.provide(Entries.layer, store) }, (sim) =>
+    Simulation.runSync({ nodes: 1, layer: Layer.provide(Entries.layer, store) }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("1 second")
         collectGarbage()

@@ -21,7 +21,7 @@ const assertKeys = Effect.fnUntraced(function*(sim: Sim, expected: ReadonlyArray
 
 describe("a deleted key on an old disk", () => {
   it("stays deleted if only one running node knows of the delete", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 3, seed: 1, layer, gossip: { seeds: ["n0", "n1", "n2"] } },
       (sim) =>
         Effect.gen(function*() {
@@ -42,7 +42,7 @@ describe("a deleted key on an old disk", () => {
     ))
 
   it("stays deleted after a scale-down, a restart and a scale-up", () =>
-    Simulation.runUnsafe({ nodes: 3, seed: 1, layer }, (sim) =>
+    Simulation.runSync({ nodes: 3, seed: 1, layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         yield* set(sim, "n0", "revoked")
@@ -75,7 +75,7 @@ describe("a deleted key on an old disk", () => {
   it.each([["stop", ["a", "b"]], ["crash", ["a"]]] as const)(
     "stays deleted after a %s of its writer and a deploy to the new disks %j",
     (end, names) =>
-      Simulation.runUnsafe(options, (sim) =>
+      Simulation.runSync(options, (sim) =>
         Effect.gen(function*() {
           yield* scaleDownAndDelete(sim, end)
           for (const name of names) yield* sim.join(name)
@@ -88,7 +88,7 @@ describe("a deleted key on an old disk", () => {
   )
 
   it("stays deleted if the only node that knows of the delete leaves when the old disk returns", () =>
-    Simulation.runUnsafe(options, (sim) =>
+    Simulation.runSync(options, (sim) =>
       Effect.gen(function*() {
         yield* scaleDownAndDelete(sim, "stop")
         const cut = yield* sim.partition(["n0"])

@@ -1,5 +1,5 @@
 import { ReplicatedCrdt } from "@effect-gossip/core"
-import { GCounter, PNCounter } from "@effect-gossip/core/crdt/Crdt"
+import { GCounter, PNCounter } from "@effect-gossip/core/Crdt"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Context, Effect, Layer } from "effect"

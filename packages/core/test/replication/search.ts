@@ -2,9 +2,9 @@
  * A search with random faults. Afterwards all nodes must have the same entries, no acknowledged write may be lost, and
  * no deleted or expired key may return.
  */
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"

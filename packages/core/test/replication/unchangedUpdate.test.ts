@@ -31,7 +31,7 @@ interface Cluster {
 }
 
 const simulate = (test: (cluster: Cluster) => Effect.Effect<void, Error, Scope.Scope>) =>
-  Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+  Simulation.runSync({ nodes: 2 }, (sim) =>
     Effect.gen(function*() {
       const scope = yield* Effect.scope
       const prices = Context.get(yield* sim.on("n0", Layer.buildWithScope(Prices.layer, scope)), Prices)

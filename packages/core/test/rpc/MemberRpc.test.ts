@@ -86,7 +86,7 @@ const cluster = <E>(
   options?: Pick<Simulation.Options, "allowDefects" | "parts" | "seed">
 ) => {
   const log = new Log()
-  Simulation.runUnsafe({ nodes: 3, seed: 1, layer: server(log), ...options }, (sim) =>
+  Simulation.runSync({ nodes: 3, seed: 1, layer: server(log), ...options }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "9 seconds" })
       yield* test(sim, log)
@@ -509,6 +509,6 @@ describe("calls during random faults", () => {
           assert.isAbove(succeeded.length, 20)
         })
     })
-    assert(found._tag === "Held", Simulation.format(found))
+    assert(found._tag === "Passed", Simulation.format(found))
   })
 })

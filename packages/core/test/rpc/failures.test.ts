@@ -59,7 +59,7 @@ type Call = (n1: ReturnType<Client["to"]>, client: Client) => Effect.Effect<unkn
 const run = (call: Call) => {
   const { layer: logger, lines } = recordServerLogs()
   const layer = MemberRpc.layerServer(Served).pipe(Layer.provide([Handlers, logger]))
-  return Simulation.runUnsafe({ nodes: 2, layer, allowDefects: true }, (sim) =>
+  return Simulation.runSync({ nodes: 2, layer, allowDefects: true }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const client = yield* sim.on("n0", MemberRpc.client(Called))
@@ -166,7 +166,7 @@ describe("the metric of calls", () => {
   })
 
   it("counts a call to a member that crashes as Lost", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, layer: Layer.provide(MemberRpc.layerServer(Served), Handlers) },
       (sim) =>
         Effect.gen(function*() {
@@ -184,7 +184,7 @@ describe("the metric of calls", () => {
 it.each(["n0", "n1"])(
   "a call from n0 to %s, which has no server, fails with an error that names `layerServer`",
   (id) => {
-    const error = Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    const error = Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const client = yield* sim.on("n0", MemberRpc.client(Called))

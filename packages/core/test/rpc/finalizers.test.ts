@@ -41,7 +41,7 @@ const makeCluster = (handsOver: "before its server stops" | "after its server ha
 
 /** Stops some nodes at the same time, and returns the items that the remaining nodes have then. */
 const itemsAfterStop = (names: ReadonlyArray<string>, { items, layer }: ReturnType<typeof makeCluster>) =>
-  Simulation.runUnsafe({ nodes: 3, link: { latency: "5 millis" }, layer }, (sim) =>
+  Simulation.runSync({ nodes: 3, link: { latency: "5 millis" }, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       yield* Effect.forEach(names, (name) => sim.stop(name), { concurrency: "unbounded" })

@@ -45,7 +45,7 @@ const cluster = <E>(test: (fixture: Fixture) => Effect.Effect<void, E, Scope.Sco
     Layer.provide(MemberRpc.layerServer(Api, { endpoint: "serial", concurrency: 1 })),
     Layer.provide([Handlers, logger])
   )
-  Simulation.runUnsafe({ nodes: 2, layer }, (sim) =>
+  Simulation.runSync({ nodes: 2, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const start: Fixture["start"] = (calls, endpoint) =>

@@ -11,7 +11,7 @@ const union = Schema.Union([text, Schema.DateTimeUtc])
 
 type Feature = Layer.Layer<never, Error, Simulation.Services>
 
-const start = (layer: Feature) => Simulation.runUnsafe({ nodes: 1, layer, minimumLogLevel: "None" }, () => Effect.void)
+const start = (layer: Feature) => Simulation.runSync({ nodes: 1, layer, minimumLogLevel: "None" }, () => Effect.void)
 
 const Replicated = ReplicatedCrdt.Service<"Data">()
 

@@ -119,7 +119,7 @@ const check = (value: Codec, values: ReadonlyArray<unknown>) => {
     Fail: ({ index }) => Effect.fail(values[index])
   })
   const layer = Layer.mergeAll(Values.layer, News.layer, Layer.provide(MemberRpc.layerServer(Calls), handlers))
-  Simulation.runUnsafe({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
+  Simulation.runSync({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
       const seen: Array<unknown> = []

@@ -81,7 +81,7 @@ export const transfer = (from: Codec, value: unknown, to: Codec) => {
     yield* record("error", "RpcClientDefect", failure)
     yield* record("stream", "RpcClientDefect", Effect.map(Stream.runCollect(client.Watch()), ([first]) => first))
   })
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: ["writer", "reader"], layer, minimumLogLevel: "None" },
     (sim) =>
       Effect.gen(function*() {

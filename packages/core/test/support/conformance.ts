@@ -2,10 +2,10 @@
  * Functions that the conformance suites share. These functions register tests with vitest, apply network conditions,
  * and wait until a condition holds.
  */
-import type { BroadcastError } from "@effect-gossip/core/broadcast/Broadcast"
+import type { BroadcastError } from "@effect-gossip/core/Broadcast"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { MembershipError } from "@effect-gossip/core/membership/Membership"
-import type { ReplicationError } from "@effect-gossip/core/replication/Replication"
+import type { MembershipError } from "@effect-gossip/core/Membership"
+import type { ReplicationError } from "@effect-gossip/core/Replication"
 import type { Link, SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import type { VirtualTime } from "@effect-gossip/testkit/VirtualTime"
@@ -74,7 +74,7 @@ export const runCase = <R, E, E2>(
   options: Simulation.RunOptions<R, E2>,
   program: Simulation.Program<void, E, R>
 ): void => {
-  const exit = Simulation.run(options, program)
+  const exit = Simulation.runSyncExit(options, program)
   if (Exit.isSuccess(exit)) return
   const error = Cause.squash(exit.cause)
   const message = error instanceof Error ? error.message : String(error)

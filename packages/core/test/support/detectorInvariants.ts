@@ -1,5 +1,5 @@
 /** Invariants that only our own failure detectors must keep, in addition to `Invariant.membership`. */
-import { isLive } from "@effect-gossip/core/membership/Membership"
+import { isLive } from "@effect-gossip/core/Membership"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Fault from "../../../testkit/src/Fault.ts"

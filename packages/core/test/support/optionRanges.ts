@@ -13,7 +13,7 @@ interface Setup extends Pick<Simulation.Options, "gossip" | "parts"> {
 
 /** Starts a node. Returns the error, or `undefined` if the node has started. */
 const errorOf = (setup: Setup): string | undefined => {
-  const exit = Simulation.run({ nodes: 1, ...setup }, () => Effect.void)
+  const exit = Simulation.runSyncExit({ nodes: 1, ...setup }, () => Effect.void)
   return Exit.isFailure(exit) ? String(Cause.squash(exit.cause)) : undefined
 }
 

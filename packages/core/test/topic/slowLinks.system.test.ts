@@ -14,7 +14,7 @@ const options = { nodes: 2, seed: 1, faults: [Fault.link(["n1"], { bandwidth: 80
 
 describe("a link with 64 kbit/s", () => {
   it.each([[2, 1_000_000], [10, 200_000]])("carries %i messages of %i bytes within 5 minutes", (count, size) => {
-    Simulation.runUnsafe({ ...options, layer: Reports.layer }, (sim) =>
+    Simulation.runSync({ ...options, layer: Reports.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         let received = 0
@@ -32,7 +32,7 @@ describe("a link with 64 kbit/s", () => {
   })
 
   it("carries a map of 1 MB within 5 minutes", () => {
-    Simulation.runUnsafe({ ...options, layer: Files.layer }, (sim) =>
+    Simulation.runSync({ ...options, layer: Files.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         for (let i = 0; i < 20; i++) yield* sim.on("n0", Files.use((files) => files.set(i, "x".repeat(50_000))))

@@ -200,7 +200,7 @@ describe("a channel that closes", () => {
       assert.strictEqual((yield* live).status, 503)
       assert.isFalse(yield* Context.get(context, Readiness.Readiness).isReady)
       const { message, reason } = yield* failure
-      assert.strictEqual(reason._tag, "GaveUp")
+      assert.strictEqual(reason._tag, "PermanentFailure")
       assert.include(message, "the channel of the transport at a:1 has closed")
       assert.include(lines.join(), message)
     })
@@ -261,7 +261,7 @@ describe("a channel that closes", () => {
       const stopping = yield* startApplication(ClosesChannel)
       const staying = yield* startApplication(Layer.empty)
       yield* stopping.stop
-      assert.strictEqual((yield* staying.failure).reason._tag, "GaveUp")
+      assert.strictEqual((yield* staying.failure).reason._tag, "PermanentFailure")
     }))
 
   it.effect("is no failure while the node leaves its cluster", () =>

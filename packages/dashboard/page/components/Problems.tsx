@@ -1,4 +1,4 @@
-import type { Problem } from "@effect-gossip/core/node/Status"
+import type { Problem } from "@effect-gossip/core/Status"
 import * as Format from "../format.ts"
 import type { Node } from "../model/nodes.ts"
 import { Icon, Name, State } from "./basics.tsx"

@@ -1,6 +1,6 @@
 /** Puts the events of all nodes on the observer's clock. */
-import type { Event, Propagation } from "@effect-gossip/core/node/Status"
-import type { Report } from "@effect-gossip/core/observability/Overview"
+import type { Report } from "@effect-gossip/core/Overview"
+import type { Event, Propagation } from "@effect-gossip/core/Status"
 import type { History } from "./history.ts"
 
 /** An event that one or more nodes have reported. `at` is the time of the first report. */

@@ -1,6 +1,6 @@
 /** Joins the member lists of all documents into one list of nodes. */
-import type * as Status from "@effect-gossip/core/node/Status"
-import type { Report } from "@effect-gossip/core/observability/Overview"
+import type { Report } from "@effect-gossip/core/Overview"
+import type * as Status from "@effect-gossip/core/Status"
 import { compareNames } from "../format.ts"
 import type { History } from "./history.ts"
 

@@ -4,7 +4,7 @@
  *
  * The names of these sections begin with `@effect-gossip/`, so that an application can name its own section `leases`.
  */
-import type * as Status from "@effect-gossip/core/node/Status"
+import type * as Status from "@effect-gossip/core/Status"
 import * as Schema from "effect/Schema"
 
 const Count = Schema.Int

@@ -1,5 +1,5 @@
 /** The parts of the dashboard's HTTP API that the server and the page share. */
-import * as Overview from "@effect-gossip/core/observability/Overview"
+import * as Overview from "@effect-gossip/core/Overview"
 import * as Schema from "effect/Schema"
 
 /** The body of `GET api/overview`. */

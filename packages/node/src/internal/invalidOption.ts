@@ -1,7 +1,7 @@
 /** Makes the `InvalidOption` errors of `NodeGossip`, which tell the user which option or variable to correct. */
 import { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import { Variables } from "@effect-gossip/core/internal"
-import { TransportError } from "@effect-gossip/core/transport/Transport"
+import { TransportError } from "@effect-gossip/core/Transport"
 import * as Effect from "effect/Effect"
 
 /** Makes the error for an option that prevents the start. */

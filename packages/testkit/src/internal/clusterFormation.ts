@@ -10,7 +10,7 @@
  * 2. d and each node that its members consider alive must know each other. Here these are a and b, but not c.
  */
 import type { ObservedNode } from "@effect-gossip/core/internal/testing"
-import { isLive } from "@effect-gossip/core/membership/Membership"
+import { isLive } from "@effect-gossip/core/Membership"
 import * as Effect from "effect/Effect"
 
 /** Returns what the observer knows about this process of the node. An earlier process with the same name does not count. */

@@ -13,7 +13,7 @@
  */
 import type { Address } from "@effect-gossip/core/Address"
 import * as Wire from "@effect-gossip/core/internal/testing"
-import type { Connection, Transport } from "@effect-gossip/core/transport/Transport"
+import type { Connection, Transport } from "@effect-gossip/core/Transport"
 import { isArrayNonEmpty } from "effect/Array"
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"

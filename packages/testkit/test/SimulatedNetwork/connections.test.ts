@@ -1,4 +1,4 @@
-import type { Connection } from "@effect-gossip/core/transport/Transport"
+import type { Connection } from "@effect-gossip/core/Transport"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -75,7 +75,7 @@ const test = (
     Effect.flatMap(setUp, Effect.fnUntraced(body)).pipe(
       Effect.scoped,
       Effect.provide(SimulatedNetwork.layer({ seed, link: { latency: 10, ...link } })),
-      VirtualTime.runUnsafe
+      VirtualTime.runSync
     ))
 
 describe("opening a simulated connection", () => {
@@ -197,7 +197,7 @@ describe("faults of a simulated connection", () => {
 
   test("only the first window arrives while acknowledgements are lost", function*({ connect, network }) {
     const { client, server } = yield* connect
-    yield* network.partitionOneWay(b)
+    yield* network.oneWayPartition(b)
     yield* client.write(new Uint8Array(100_000))
     yield* server.read(14_480)
     assert.strictEqual((yield* Effect.timeoutOption(server.read(1), "1 minute"))._tag, "None")
@@ -259,7 +259,7 @@ describe("faults of a simulated connection", () => {
         for (const node of nodes) yield* node.accept(() => Effect.never)
         for (const node of nodes) yield* Effect.forEach([a, b, c], (to) => node.connect(to))
         return yield* (yield* SimulatedNetwork.SimulatedNetwork).resetConnections(...groups)
-      }).pipe(Effect.scoped, Effect.provide(SimulatedNetwork.layer()), VirtualTime.runUnsafe)
+      }).pipe(Effect.scoped, Effect.provide(SimulatedNetwork.layer()), VirtualTime.runSync)
     assert.deepStrictEqual([countOf(a), countOf(a, "others"), countOf([a, b], c), countOf(b, c)], [5, 4, 4, 2])
     assert.strictEqual(countOf(), 9)
   })

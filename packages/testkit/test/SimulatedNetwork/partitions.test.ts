@@ -44,7 +44,7 @@ describe("SimulatedNetwork partitions", () => {
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
-      const cut = yield* network.partitionOneWay(a.address)
+      const cut = yield* network.oneWayPartition(a.address)
       yield* a.send(b.address, bytes(1))
       yield* b.send(a.address, bytes(2))
       yield* TestClock.adjust("1 millis")
@@ -96,7 +96,7 @@ describe("SimulatedNetwork partitions", () => {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
       yield* network.partition(a.address)
-      yield* network.partitionOneWay(b.address, a.address)
+      yield* network.oneWayPartition(b.address, a.address)
       yield* network.crash(b.address)
       yield* network.heal
       yield* a.send(b.address, bytes(1))

@@ -1,6 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { TransportError } from "@effect-gossip/core/transport/Transport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

@@ -13,7 +13,7 @@ import { addressOf, both, bytes, cluster, pair, peer } from "./fixture.ts"
 
 /** Runs random traffic with all kinds of faults, and returns the trace hash and the events. */
 const chatter = (seed: string | number, link: Partial<SimulatedNetwork.Link> = {}) =>
-  VirtualTime.runUnsafe(
+  VirtualTime.runSync(
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const nodes = yield* cluster(8)
@@ -194,7 +194,7 @@ describe("SimulatedNetwork counters and trace", () => {
     { payload: Schema.Array(Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 255 }))), flip: Schema.Int },
     ({ flip, payload }) => {
       const hashOf = (payload: Uint8Array) =>
-        VirtualTime.runUnsafe(
+        VirtualTime.runSync(
           Effect.gen(function*() {
             const network = yield* SimulatedNetwork.make()
             const a = peer(yield* network.open({ address: addressOf(1) }))

@@ -53,12 +53,12 @@ describe("a defect in a simulated node", () => {
   }
 
   it.each(Object.keys(sources))("ends the run with the original error: %s", (source) => {
-    const defect = defectOf(Simulation.run({ nodes: 1, layer: App }, program(sources[source]!)))
+    const defect = defectOf(Simulation.runSyncExit({ nodes: 1, layer: App }, program(sources[source]!)))
     assert.include(defect, { source, node: "n0", cause: bug })
   })
 
   it("names the node and the virtual time, and shows the stack of the original error", () => {
-    const exit = Simulation.run({ nodes: 2, layer: App }, (sim) =>
+    const exit = Simulation.runSyncExit({ nodes: 2, layer: App }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance(5000 - sim.now())
         yield* sim.on("n1", listenAndPublish(() => Effect.die(bug)))
@@ -71,14 +71,14 @@ describe("a defect in a simulated node", () => {
 
   it("does not end the run with `allowDefects`", () => {
     const work = Effect.all(Object.values(sources), { discard: true })
-    Simulation.runUnsafe({ nodes: 1, layer: App, allowDefects: true }, program(work))
+    Simulation.runSync({ nodes: 1, layer: App, allowDefects: true }, program(work))
   })
 
   it("is not hidden by the limit for log lines, or by a logger of the application", () => {
     let calls = 0
     const handler = () => ++calls <= 20 ? Effect.fail("a typed error") : Effect.die(bug)
     const work = Effect.provide(listenAndPublish(handler, 21), Logger.layer([]))
-    assert.strictEqual(defectOf(Simulation.run({ nodes: 1, layer: App }, program(work))).cause, bug)
+    assert.strictEqual(defectOf(Simulation.runSyncExit({ nodes: 1, layer: App }, program(work))).cause, bug)
     assert.strictEqual(calls, 21)
   })
 
@@ -87,12 +87,12 @@ describe("a defect in a simulated node", () => {
       listenAndPublish(() => Effect.fail(bug)),
       Effect.logError("an outage", Cause.die(bug))
     ])
-    Simulation.runUnsafe({ nodes: 1, layer: App }, program(work))
+    Simulation.runSync({ nodes: 1, layer: App }, program(work))
   })
 
   it("does not count once its process has crashed, but counts during an orderly stop", () => {
     const endWith = (end: "crash" | "stop") =>
-      Simulation.run({ nodes: 1 }, (sim) =>
+      Simulation.runSyncExit({ nodes: 1 }, (sim) =>
         Effect.gen(function*() {
           const lastWords = Effect.scoped(Effect.andThen(Gossip.listen(Stream.make(1), throwBug), Effect.sleep(10)))
           yield* sim.on("n0", Effect.addFinalizer(() => lastWords))

@@ -1,6 +1,6 @@
 import * as Wire from "@effect-gossip/core/internal/testing"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import * as Swim from "@effect-gossip/core/Swim"
+import { Transport } from "@effect-gossip/core/Transport"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -19,7 +19,7 @@ const received = (bytes: ReadonlyArray<number>, rewrite: Interceptor.Rewrite) =>
     const inner = yield* (yield* SimulatedNetwork.make()).open({ address: addressOf(1) })
     yield* inner.accept(echo)
     return Array.from(yield* roundTrip(Interceptor.transport(inner, rewrite), inner.address, Uint8Array.from(bytes)))
-  }).pipe(Effect.scoped, VirtualTime.runUnsafe)
+  }).pipe(Effect.scoped, VirtualTime.runSync)
 
 const record = (kind: keyof typeof Wire.RecordType, body: Uint8Array) => [
   ...Wire.recordHeader(Wire.RecordType[kind], body.length),
@@ -32,7 +32,7 @@ describe("Interceptor", () => {
     const rewrite = Interceptor.messages((message, { kind }) => (seen.add(kind), { ...message }))
     const intercepted = Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, rewrite)))
     const parts = Layer.provideMerge(Swim.layer(), intercepted)
-    Simulation.runUnsafe({ nodes: 2, parts }, (sim) =>
+    Simulation.runSync({ nodes: 2, parts }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.blockUdp(["n0"], { at: "2 seconds" }))
         yield* sim.advance("30 seconds")

@@ -67,7 +67,7 @@ const methods: Record<string, Simulation.Program<unknown, unknown>> = {
 }
 
 it.each(Object.entries(methods))("a method of a simulation refuses an unknown option: %s", (_, program) => {
-  assert.throws(() => Simulation.runUnsafe({ nodes: 1 }, program), /typo/)
+  assert.throws(() => Simulation.runSync({ nodes: 1 }, program), /typo/)
 })
 
 it("a search refuses an unknown bound", () => {
@@ -78,7 +78,7 @@ it.each<Fault.Fault>([
   withTypo(Fault.pause("n0", { for: 1 })),
   { _tag: "Link", at: 0, group, link: withTypo({ loss: 1 }) }
 ])("a fault that is written as data is refused, and so is its replay: $_tag", (fault) => {
-  assert.throws(() => Simulation.runUnsafe({ nodes: 1, faults: [fault] }, () => Effect.void), /typo/)
+  assert.throws(() => Simulation.runSync({ nodes: 1, faults: [fault] }, () => Effect.void), /typo/)
   const token = Simulation.formatReplay({ seed: 0, faults: [fault] })
   assert.include(Effect.runSync(Effect.flip(Simulation.parseReplay(token))).message, "typo")
 })

@@ -4,7 +4,7 @@ import { setSeedPrefix } from "../../src/internal/seedPrefix.ts"
 import * as Simulation from "../../src/Simulation.ts"
 import * as VirtualTime from "../../src/VirtualTime.ts"
 
-const randomNumber = () => VirtualTime.runUnsafe(Random.next)
+const randomNumber = () => VirtualTime.runSync(Random.next)
 
 const faultsOfSearch = () => {
   const attempts: Array<Simulation.Attempt> = []

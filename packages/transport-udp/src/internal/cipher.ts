@@ -1,5 +1,5 @@
 /** Implements the `Cipher` service (AES-256-GCM, X25519 and SHA-256) with `node:crypto`. */
-import { type Cipher, type Keyed, type KeyPair, tagSize } from "@effect-gossip/core/transport/Cipher"
+import { type Cipher, type Keyed, type KeyPair, tagSize } from "@effect-gossip/core/Cipher"
 import { Buffer } from "node:buffer"
 import * as Crypto from "node:crypto"
 

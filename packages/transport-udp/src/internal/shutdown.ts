@@ -1,7 +1,7 @@
 /**
  * Notifies the fibers that use a transport when it closes.
  */
-import type { Closed, TransportError } from "@effect-gossip/core/transport/Transport"
+import type { Closed, TransportError } from "@effect-gossip/core/Transport"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as errors from "./errors.ts"

@@ -8,7 +8,7 @@
  * Effect's `NodeSocket` is not used, because it cannot reset a connection, and because its close never finishes if the
  * peer stops reading.
  */
-import type { Connection } from "@effect-gossip/core/transport/Transport"
+import type { Connection } from "@effect-gossip/core/Transport"
 import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

@@ -1,7 +1,7 @@
 /** Describes each membership protocol in its own terms. The numbers are the defaults of the production code. */
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import * as Swim from "@effect-gossip/core/Swim"
 import type { Crash } from "../run/crash.ts"
 import type { Settings } from "../run/scenario.ts"
 

@@ -1,8 +1,8 @@
 /** Connects each method of spreading to the lab's set-up of a node, and to the lab's theory. */
-import type * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
-import * as DirectMailWithRepair from "@effect-gossip/core/broadcast/DirectMailWithRepair"
-import * as PeerSelection from "@effect-gossip/core/broadcast/PeerSelection"
-import { Strategy } from "@effect-gossip/core/broadcast/Strategy"
+import type * as Broadcast from "@effect-gossip/core/Broadcast"
+import * as DirectMailWithRepair from "@effect-gossip/core/DirectMailWithRepair"
+import * as PeerSelection from "@effect-gossip/core/PeerSelection"
+import { Strategy } from "@effect-gossip/core/Strategy"
 import * as Layer from "effect/Layer"
 import * as Strategies from "../../../../lab/src/epidemics/strategies.ts"
 import * as Theory from "../../../../lab/src/epidemics/theory.ts"

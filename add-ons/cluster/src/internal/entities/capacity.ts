@@ -6,8 +6,8 @@
  * are not durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable
  * ones.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Membership } from "@effect-gossip/core/Membership"
+import { Status } from "@effect-gossip/core/Status"
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import { MailboxFull } from "effect/cluster/ClusterError"

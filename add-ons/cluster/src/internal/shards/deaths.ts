@@ -16,7 +16,7 @@
  *
  * The runner counts as dead if its uptime began after the call was sent, or if it does not answer.
  */
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"

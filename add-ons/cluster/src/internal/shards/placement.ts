@@ -2,8 +2,8 @@
  * Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. A wake-up is an internal
  * call that makes an entity run its due timers.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Membership } from "@effect-gossip/core/Membership"
+import { Status } from "@effect-gossip/core/Status"
 import { NodeDatabase } from "@effect-gossip/lease/internal"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"

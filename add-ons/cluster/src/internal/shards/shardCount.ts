@@ -12,9 +12,9 @@
  * storage, so only their metadata shows the conflict, and both can start before gossip has delivered it. The one that
  * became a runner later then resigns.
  */
-import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
-import { type Condition, Readiness } from "@effect-gossip/core/node/Readiness"
-import { Status } from "@effect-gossip/core/node/Status"
+import { isLive, Membership } from "@effect-gossip/core/Membership"
+import { type Condition, Readiness } from "@effect-gossip/core/Readiness"
+import { Status } from "@effect-gossip/core/Status"
 import * as Clock from "effect/Clock"
 import type { Runner } from "effect/cluster/Runner"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"

@@ -1,6 +1,6 @@
 /** Provides the service `ClusterStatus`. Each runner publishes its shards as presence. */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Presence from "@effect-gossip/core/presence/Presence"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as Presence from "@effect-gossip/core/Presence"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import type { ShardId } from "effect/cluster/ShardId"

@@ -1,6 +1,6 @@
 /** Reports the shards that no runner hosts: as a metric, as a problem, and as one warning for each outage. */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Membership } from "@effect-gossip/core/Membership"
+import { Status } from "@effect-gossip/core/Status"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

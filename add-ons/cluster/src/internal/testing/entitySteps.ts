@@ -1,6 +1,6 @@
 /** Shows the calls and moves of entities in the timeline of a simulation. Only `ClusterTest` uses this layer. */
 import { ActionObserver, type CustomAction } from "@effect-gossip/core/AddOn"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { CurrentAddress } from "effect/cluster/Entity"
 import { Sharding } from "effect/cluster/Sharding"

@@ -31,7 +31,7 @@ type Call = (counter: ReturnType<Effect.Success<typeof Counter.client>>) => Effe
 const run = (build: () => typeof handlers, call: Call) => {
   const layer = ClusterTest.layer(Counters.toLayer(build), { shardingConfig: { shardsPerGroup: 1 } })
   const ignored = Effect.flatMap(Counter.client, (counter) => Effect.exit(call(counter("a"))))
-  Simulation.runUnsafe({ nodes: 1, layer }, (sim) => sim.on("n0", ignored))
+  Simulation.runSync({ nodes: 1, layer }, (sim) => sim.on("n0", ignored))
 }
 
 describe("a defect in a durable entity fails a simulation", () => {

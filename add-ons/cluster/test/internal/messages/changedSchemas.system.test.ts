@@ -75,7 +75,7 @@ const check = (callerSide: Side, hostSide: Side) => {
 
   // With one shard, one node hosts all entities. The other node calls them with the schemas of the other release.
   const layer = ClusterTest.layer(entities, { persistMessages: true, shardingConfig: { shardsPerGroup: 1 } })
-  Simulation.runUnsafe({ nodes: 2, seed: 1, layer, minimumLogLevel: "None" }, (sim) =>
+  Simulation.runSync({ nodes: 2, seed: 1, layer, minimumLogLevel: "None" }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(ClusterTest.isServed(sim), { atMost: "20 seconds", every: "500 millis" })
       const owner = yield* ClusterTest.runnerOf(sim, host.ordinary, "a")

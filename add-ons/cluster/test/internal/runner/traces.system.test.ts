@@ -1,6 +1,6 @@
 /** Two nodes export their spans with Effect's OTLP exporter to a receiver on loopback. */
 import { Address, Broadcast, Gossip, MemoryTransport, Swim, Topic } from "@effect-gossip/core"
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { LeaseStore } from "@effect-gossip/lease"
 import { assert, layer } from "@effect/vitest"
 import { Array, Context, Effect, Layer, Metric, References, Schedule, Schema, Stream } from "effect"

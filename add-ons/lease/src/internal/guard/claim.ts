@@ -4,7 +4,7 @@
  * is called a rival. `storeGuard.ts` describes the check for rivals.
  */
 import { Address } from "@effect-gossip/core/Address"
-import type { Answer } from "@effect-gossip/core/node/LocalNode"
+import type { Answer } from "@effect-gossip/core/LocalNode"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"

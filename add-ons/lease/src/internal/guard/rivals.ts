@@ -11,7 +11,7 @@
  * yielded or is active. This is Burns's algorithm for mutual exclusion.
  */
 import type { Address } from "@effect-gossip/core/Address"
-import type { Answer } from "@effect-gossip/core/node/LocalNode"
+import type { Answer } from "@effect-gossip/core/LocalNode"
 import { type Claim, claimOf } from "./claim.ts"
 
 /**

@@ -22,9 +22,9 @@
  */
 import { askInWaves } from "@effect-gossip/core/AddOn"
 import type { Address } from "@effect-gossip/core/Address"
-import { Lifecycle } from "@effect-gossip/core/lifecycle/Lifecycle"
-import { type Answer, LocalNode } from "@effect-gossip/core/node/LocalNode"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Lifecycle } from "@effect-gossip/core/Lifecycle"
+import { type Answer, LocalNode } from "@effect-gossip/core/LocalNode"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

@@ -3,7 +3,7 @@
  * process shows that it is running.
  */
 import { secretBytes, withinAtStop } from "@effect-gossip/core/AddOn"
-import { LocalNode } from "@effect-gossip/core/node/LocalNode"
+import { LocalNode } from "@effect-gossip/core/LocalNode"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import * as Option from "effect/Option"

@@ -3,8 +3,8 @@
  * test.
  */
 import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { Transport } from "@effect-gossip/core/Transport"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"

@@ -5,9 +5,9 @@
  * `Presence`, and also states it in its calls. A peer that fails to answer a call counts as unreachable, and other
  * nodes take over its keys until it answers again.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Presence from "@effect-gossip/core/presence/Presence"
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as Presence from "@effect-gossip/core/Presence"
 import * as Effect from "effect/Effect"
 import * as FiberMap from "effect/FiberMap"
 import * as Schema from "effect/Schema"

@@ -1,5 +1,5 @@
 /** Handles the RPCs from the rate limiters of other nodes. `messages.ts` describes the calls. */
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
 import type * as Headers from "effect/http/Headers"

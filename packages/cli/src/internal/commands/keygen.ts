@@ -1,5 +1,5 @@
 /** The command `keygen`, which prints a new random secret. */
-import { generateKey } from "@effect-gossip/core/transport/SealedTransport"
+import { generateKey } from "@effect-gossip/core/SealedTransport"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Redacted from "effect/Redacted"

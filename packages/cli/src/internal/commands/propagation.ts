@@ -1,5 +1,5 @@
 /** The command `propagation`, which measures how long a message from one node takes to reach all members. */
-import type { Propagation } from "@effect-gossip/core/node/Status"
+import type { Propagation } from "@effect-gossip/core/Status"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"

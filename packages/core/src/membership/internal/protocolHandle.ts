@@ -1,7 +1,7 @@
 /** Gives services such as `Quorum` and `PhiDetector` access to the state machine that the node runs. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import { type Ended, fail, type GaveUp, type GossipError } from "../../internal/errors/gossipError.ts"
+import { type Ended, fail, type GossipError, type PermanentFailure } from "../../internal/errors/gossipError.ts"
 import type { DirectoryProtocol } from "../../node/directory.ts"
 import type { MembershipMachine } from "./baseMachine.ts"
 import type { Message } from "./protocol.ts"
@@ -12,7 +12,7 @@ export class ProtocolHandle<M> {
   readonly #failure = Deferred.makeUnsafe<Effect.Effect<never, GossipError<Ended>>>()
 
   /** Completes when the node is closed. Fails when the node gives up, which means that it no longer restarts. */
-  readonly ended: Effect.Effect<void, GossipError<GaveUp>> = Deferred.await(this.#failure).pipe(
+  readonly ended: Effect.Effect<void, GossipError<PermanentFailure>> = Deferred.await(this.#failure).pipe(
     Effect.flatten,
     Effect.catch(({ reason }) => reason._tag === "Stopped" ? Effect.void : fail(reason))
   )

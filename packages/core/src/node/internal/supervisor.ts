@@ -5,7 +5,7 @@
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
-import { type Ended, GaveUp, GossipError } from "../../internal/errors/gossipError.ts"
+import { type Ended, GossipError, PermanentFailure } from "../../internal/errors/gossipError.ts"
 import { logFailure } from "../../internal/errors/logFailure.ts"
 import * as GossipMetrics from "../../internal/reporting/metrics.ts"
 import type { Diagnosis, Status } from "../Status.ts"
@@ -60,7 +60,10 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
     const text = `the protocol ${name} has failed repeatedly, and its defectRetryPolicy has ended`
     reportProblem(text, { kind: "Defect", severity: "Error", about: name, remedy, isActive: () => true })
     inStep(() =>
-      giveUp(supervised, new GossipError({ reason: new GaveUp({ restarts: supervised.restarts, cause: defect }) }))
+      giveUp(
+        supervised,
+        new GossipError({ reason: new PermanentFailure({ restarts: supervised.restarts, cause: defect }) })
+      )
     )
     yield* isEssential
       ? Effect.logFatal(`${text}, so the node ends. Restart the process. ${report}`, cause)

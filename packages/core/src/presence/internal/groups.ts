@@ -12,7 +12,7 @@ import * as Predicate from "effect/Predicate"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { batchSize, KeepNewest, Subscriptions } from "../../internal/application/subscription.ts"
-import type { Ended, GaveUp, GossipError } from "../../internal/errors/gossipError.ts"
+import type { Ended, GossipError, PermanentFailure } from "../../internal/errors/gossipError.ts"
 import { GroupIndex } from "./groupIndex.ts"
 import { LiveValue } from "./liveValue.ts"
 import { ChangedEntries, type SlotChange } from "./presenceChanges.ts"
@@ -129,8 +129,8 @@ export class Groups<G, Entry, Change> {
 
   #subscribe<A>(
     group: G,
-    stream: (subscribers: Subscribers<Entry>) => Stream.Stream<A, GossipError<GaveUp>>
-  ): Stream.Stream<A, GossipError<GaveUp>> {
+    stream: (subscribers: Subscribers<Entry>) => Stream.Stream<A, GossipError<PermanentFailure>>
+  ): Stream.Stream<A, GossipError<PermanentFailure>> {
     const join = Effect.sync(() => {
       const subscribers = this.#subscribers.get(group) ?? this.#addSubscribers(group)
       subscribers.streams++

@@ -9,7 +9,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import { KeepNewest, Subscriptions } from "../../internal/application/subscription.ts"
-import type { GaveUp, GossipError } from "../../internal/errors/gossipError.ts"
+import type { GossipError, PermanentFailure } from "../../internal/errors/gossipError.ts"
 
 /**
  * An update starts a pause only if it causes at least this many units of work. Waking one subscriber is one unit. So a
@@ -46,7 +46,7 @@ export class LiveValue<A> {
   }
 
   /** Emits the value, and then its updates. A slow subscriber gets only the newest one. */
-  readonly stream: Stream.Stream<A, GossipError<GaveUp>> = this.subscriptions.stream(
+  readonly stream: Stream.Stream<A, GossipError<PermanentFailure>> = this.subscriptions.stream(
     () => new KeepNewest<void>(undefined),
     () => Effect.sync(() => [this.#read()])
   )

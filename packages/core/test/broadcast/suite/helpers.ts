@@ -1,4 +1,4 @@
-import { type BroadcastError, Metrics as BroadcastMetrics } from "@effect-gossip/core/broadcast/Broadcast"
+import { type BroadcastError, Metrics as BroadcastMetrics } from "@effect-gossip/core/Broadcast"
 import { type GossipError, Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
 import { assert } from "@effect/vitest"
 import * as Duration from "effect/Duration"

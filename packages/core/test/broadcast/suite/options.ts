@@ -1,6 +1,6 @@
-import type * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
-import type { Strategy } from "@effect-gossip/core/broadcast/Strategy"
+import type * as Broadcast from "@effect-gossip/core/Broadcast"
 import type { GossipError } from "@effect-gossip/core/Gossip"
+import type { Strategy } from "@effect-gossip/core/Strategy"
 import type * as Duration from "effect/Duration"
 import type * as Layer from "effect/Layer"
 import { type ClusterOptions, defaults as cluster } from "../../support/conformance.ts"

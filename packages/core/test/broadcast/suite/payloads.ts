@@ -1,4 +1,4 @@
-import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
+import * as Broadcast from "@effect-gossip/core/Broadcast"
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import type { Register } from "./fixture.ts"

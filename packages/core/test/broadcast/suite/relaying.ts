@@ -1,4 +1,4 @@
-import { Metrics as BroadcastMetrics } from "@effect-gossip/core/broadcast/Broadcast"
+import { Metrics as BroadcastMetrics } from "@effect-gossip/core/Broadcast"
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"

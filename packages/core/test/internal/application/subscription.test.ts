@@ -4,9 +4,9 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Stream from "effect/Stream"
 import { type Buffer, Subscriptions } from "../../../src/internal/application/subscription.ts"
-import { type Ended, GaveUp, GossipError, Stopped } from "../../../src/internal/errors/gossipError.ts"
+import { type Ended, GossipError, PermanentFailure, Stopped } from "../../../src/internal/errors/gossipError.ts"
 
-const gaveUp = new GaveUp({ restarts: 1, cause: "a defect" })
+const permanentFailure = new PermanentFailure({ restarts: 1, cause: "a defect" })
 
 const makeBuffer = (): Buffer<number> => {
   const events: Array<number> = []
@@ -68,7 +68,7 @@ describe("Subscriptions", () => {
       const ended = yield* collect(stopped.even)
       stopped.add(2)
       stopped.subscriptions.end()
-      stopped.subscriptions.end(gaveUp)
+      stopped.subscriptions.end(permanentFailure)
       assert.deepStrictEqual(yield* Effect.flatten(Fiber.join(ended)), [2])
       assert.deepStrictEqual(yield* Stream.runCollect(stopped.even), [])
 
@@ -79,14 +79,14 @@ describe("Subscriptions", () => {
         { startImmediately: true }
       )
       broken.add(2)
-      broken.subscriptions.end(gaveUp)
-      assert.strictEqual((yield* Fiber.join(failed)).reason._tag, "GaveUp")
+      broken.subscriptions.end(permanentFailure)
+      assert.strictEqual((yield* Fiber.join(failed)).reason._tag, "PermanentFailure")
       assert.deepStrictEqual(seen, [2])
     }))
 
   it.effect("streams end normally when the node is stopped, and fail when the node fails", () =>
     Effect.gen(function*() {
-      for (const [reason, expected] of [[new Stopped(), "[]"], [gaveUp, "GaveUp"]] as const) {
+      for (const [reason, expected] of [[new Stopped(), "[]"], [permanentFailure, "PermanentFailure"]] as const) {
         const { even, subscriptions } = setup()
         const failure = yield* Deferred.make<never, GossipError<Ended>>()
         yield* subscriptions.endWith(Deferred.await(failure))

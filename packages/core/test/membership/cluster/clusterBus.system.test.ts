@@ -1,5 +1,5 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import type { Status } from "@effect-gossip/core/membership/Membership"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import type { Status } from "@effect-gossip/core/Membership"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
@@ -32,7 +32,7 @@ describe("ClusterBus", () => {
       const { int } = generator(`crash ${seed}`)
       const crashed = `n${int(6)}`
       times.push(
-        Simulation.runUnsafe(
+        Simulation.runSync(
           { nodes: 6, seed, link: { latency: "1 millis" }, parts },
           (sim) =>
             Effect.gen(function*() {
@@ -54,7 +54,7 @@ describe("ClusterBus", () => {
   it("the minority side of a partition never declares a node FAIL", () => {
     for (let seed = 0; seed < runs; seed++) {
       const { int } = generator(`partition ${seed}`)
-      Simulation.runUnsafe({ nodes: 7, seed, parts }, (sim) =>
+      Simulation.runSync({ nodes: 7, seed, parts }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
           yield* sim.advance(int(2000))
@@ -84,7 +84,7 @@ describe("ClusterBus", () => {
   it.each([["n1"], ["n1", "n2", "n3"], ["n0", "n1", "n2", "n3", "n4"]].map((group) => [group]))(
     "no member becomes PFAIL when the links of %j start to block UDP",
     (group) =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 5, parts: ClusterBus.layer({ nodeTimeout: "1 second" }) },
         Effect.fnUntraced(function*(sim: Simulation.Simulation) {
           yield* sim.advance("5 seconds")
@@ -109,7 +109,7 @@ describe("ClusterBus", () => {
     "the reports from three sides of a partition of %i ms declare no running node FAIL",
     (millis) => {
       for (let seed = 0; seed < 3; seed++) {
-        Simulation.runUnsafe(
+        Simulation.runSync(
           { nodes: 5, seed, parts, link: { latency: "20 millis" } },
           (sim) =>
             Effect.gen(function*() {
@@ -129,7 +129,7 @@ describe("ClusterBus", () => {
   it.each([5000, 9000])(
     "nodes reach each other within one timeout after a partition of %i ms",
     (millis) =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 5, parts },
         (sim) => Effect.andThen(split(sim, millis), Effect.asVoid(sim.until(sim.isAgreed, { atMost: nodeTimeout })))
       )
@@ -145,7 +145,7 @@ describe("ClusterBus", () => {
       faults: { spare: ["n0", "n1", "n2"] },
       invariants: Invariant.membership({ within: "2 minutes" })
     })
-    assert.strictEqual(found._tag, "Held", Simulation.format(found))
+    assert.strictEqual(found._tag, "Passed", Simulation.format(found))
   })
 
   it("satisfies the membership invariants when a majority fails and returns", () => {
@@ -157,6 +157,6 @@ describe("ClusterBus", () => {
       faults: { stayDown: false },
       invariants: Invariant.membership({ within: "2 minutes" })
     })
-    assert.strictEqual(found._tag, "Held", Simulation.format(found))
+    assert.strictEqual(found._tag, "Passed", Simulation.format(found))
   })
 })

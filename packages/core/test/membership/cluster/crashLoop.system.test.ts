@@ -19,7 +19,7 @@ describe("six processes beside three healthy nodes are killed every 5 s, and res
   it.each(["the same", "new"])(
     "at most 30 count as live, and none 30 s later, at %s addresses",
     (addresses) =>
-      Simulation.runUnsafe({ nodes: healthy, seed: 0, link: { latency: "1 millis" } }, (sim) =>
+      Simulation.runSync({ nodes: healthy, seed: 0, link: { latency: "1 millis" } }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
           for (let round = 0; round < rounds; round++) {
@@ -42,7 +42,7 @@ describe("six processes beside three healthy nodes are killed every 5 s, and res
 // A group that is cut off must go on blaming itself. Otherwise it declares the others dead, and spreads these deaths
 // when it is back.
 it("three of twelve nodes that are cut off again and again do not get the others declared dead", () =>
-  Simulation.runUnsafe({ nodes: 12, seed: 0, link: { latency: "1 millis" } }, (sim) =>
+  Simulation.runSync({ nodes: 12, seed: 0, link: { latency: "1 millis" } }, (sim) =>
     Effect.gen(function*() {
       const cutOff = ["n9", "n10", "n11"]
       yield* sim.until(sim.isAgreed, { atMost: "1 minute" })

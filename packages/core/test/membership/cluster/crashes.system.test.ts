@@ -7,7 +7,7 @@ const nodes = scaled(100, 1000)
 
 describe(`${nodes} nodes in one process`, () => {
   it("all nodes form one cluster, and when a tenth of them crashes, the others declare exactly those nodes dead", () => {
-    Simulation.runUnsafe({ nodes, seed: "a tenth", atMost: "1 hour" }, (sim) =>
+    Simulation.runSync({ nodes, seed: "a tenth", atMost: "1 hour" }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: "1 second" })
         const crashed = new Set(sim.nodes.filter((_, index) => index % 10 === 5).map((node) => node.name))

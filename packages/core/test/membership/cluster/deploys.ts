@@ -29,7 +29,7 @@ export const run = <R, E, E2>(
   const lines: Array<string> = []
   const logger = Logger.layer([Logger.make(({ logLevel, message }) => lines.push(`${logLevel} ${String(message)}`))])
   const { parts = protocols.Swim } = options
-  Simulation.runUnsafe({
+  Simulation.runSync({
     seed: 1,
     minimumLogLevel: "Warn",
     ...options,

@@ -1,6 +1,6 @@
 /** Simulates nodes that have a map and no seeds, for the tests of a discovery. */
 import { ReplicatedMap } from "@effect-gossip/core"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert } from "@effect/vitest"
 import type * as Cause from "effect/Cause"
@@ -16,7 +16,7 @@ type Options = Partial<Simulation.Options<Prices, Cause.YieldableError>>
 
 const keys = Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=")
 export const simulate = (options: Options, program: (sim: Sim) => Effect.fn.Return<void, Cause.YieldableError>) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 2, layer: Prices.layer, gossip: { seeds: [], keys }, ...options },
     (sim) => Effect.gen(() => program(sim))
   )

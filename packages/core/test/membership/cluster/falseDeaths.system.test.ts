@@ -8,7 +8,7 @@ import { assertFinds, search } from "./falseDeaths.ts"
 // `falseDeaths.scale.ts` runs 300 seeds
 it("faults and deploys cause no false death by a refused port", () => {
   const found = search(4, 4)
-  assert(found._tag === "Held", Simulation.format(found))
+  assert(found._tag === "Passed", Simulation.format(found))
 })
 
 it("the search finds the planted bug that a refused port is enough, even if the member answers", () =>

@@ -1,5 +1,5 @@
 /** A search for a member that is declared dead without a suspicion timeout, although its process was not killed. */
-import { Metrics as MembershipMetrics } from "@effect-gossip/core/membership/Membership"
+import { Metrics as MembershipMetrics } from "@effect-gossip/core/Membership"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import * as Operation from "@effect-gossip/testkit/Operation"

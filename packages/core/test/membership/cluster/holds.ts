@@ -1,7 +1,7 @@
 /**
  * Helpers for the cluster tests.
  */
-import type { Status } from "@effect-gossip/core/membership/Membership"
+import type { Status } from "@effect-gossip/core/Membership"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 

@@ -14,7 +14,7 @@ class Flags extends ReplicatedMap.Service<Flags>()("test/Flags", { key: Schema.S
 const traffic = (nodes: number, layer: typeof Flags.layer | Layer.Layer<never> = Layer.empty) => {
   // names that are as long as those of Kubernetes pods
   const names = Array.from({ length: nodes }, (_, index) => `payments-7d4b9-${String(index).padStart(5, "0")}`)
-  return Simulation.runUnsafe({ nodes: names, seed: nodes, atMost: "1 hour", layer }, (sim) =>
+  return Simulation.runSync({ nodes: names, seed: nodes, atMost: "1 hour", layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
       yield* sim.advance("20 seconds")
@@ -42,7 +42,7 @@ describe("an idle node", () => {
 
   it("stays within 75 bytes per second with short names, including the keep-alives of its watches", () => {
     const idle = (watchedNeighbors: number) =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 4, seed: 1, parts: Swim.layer({ watchedNeighbors }) },
         (sim) =>
           Effect.gen(function*() {

@@ -7,7 +7,7 @@ const seeds = scaled(3, 100)
 describe("64 nodes that join through one seed at once", () => {
   it(`all nodes know each other within 3 s in ${seeds} of ${seeds} runs`, () => {
     for (let seed = 0; seed < seeds; seed++) {
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 64, seed },
         (sim) => sim.until(sim.isAgreed, { atMost: "3 seconds", every: "50 millis" })
       )

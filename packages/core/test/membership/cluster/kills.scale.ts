@@ -6,7 +6,7 @@ import { Effect } from "effect"
 it.each([130, 1000])(
   "a killed process is dead at all of %d nodes within 3 s",
   (nodes) =>
-    Simulation.runUnsafe({ nodes, seed: 1 }, (sim) =>
+    Simulation.runSync({ nodes, seed: 1 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "20 seconds", every: 500 })
         yield* sim.advance("2 seconds")

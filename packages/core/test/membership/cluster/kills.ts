@@ -10,7 +10,7 @@ export const simulate = <E, R = never, E2 = never>(
   program: (sim: Sim<R>) => Effect.Effect<void, E>,
   rest = 2000
 ) =>
-  Simulation.runUnsafe({ seed: 1, ...options }, (sim) =>
+  Simulation.runSync({ seed: 1, ...options }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "20 seconds", every: Number(options.nodes) > 10 ? 500 : 10 })
       yield* sim.advance(rest)

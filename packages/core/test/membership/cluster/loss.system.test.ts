@@ -9,7 +9,7 @@ const nodes = scaled(25, 100)
 
 describe(`a cluster of ${nodes} nodes with 20% loss on every link`, () => {
   it("a node that is declared dead during a pause becomes alive again", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes, seed: "loss", link: { loss: 0.2 }, atMost: "1 hour" },
       (sim) =>
         Effect.gen(function*() {

@@ -1,4 +1,4 @@
-import { isLive } from "@effect-gossip/core/membership/Membership"
+import { isLive } from "@effect-gossip/core/Membership"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -10,7 +10,7 @@ const last = `n${nodes - 1}`
 describe("a partition of two hours between two halves of a cluster", () => {
   for (const [name, seeds] of [["one seed", ["n0"]], ["a seed in each half", ["n0", last]]] as const) {
     it(`heals without an operator, with ${name}`, () => {
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes, seed: name, gossip: { seeds }, atMost: "3 hours" },
         (sim) =>
           Effect.gen(function*() {

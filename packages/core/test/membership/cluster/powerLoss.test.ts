@@ -1,8 +1,8 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -24,7 +24,7 @@ describe("nodes with a durable store", () => {
     ] as const
   ) {
     it(`nodes find each other after they all lose power, even if their seed is gone, with ${protocol}`, () => {
-      Simulation.runUnsafe({
+      Simulation.runSync({
         nodes: 5,
         parts: layer,
         layer: Routes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore()), Layer.orDie),
@@ -41,7 +41,7 @@ describe("nodes with a durable store", () => {
   }
 
   it("nodes store the list of members again if the first writes to the disk have failed", () => {
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 3,
       layer: Routes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore()), Layer.orDie),
       gossip: { seeds: ["n0"] },

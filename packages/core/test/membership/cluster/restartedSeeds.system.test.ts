@@ -1,5 +1,5 @@
 import { Discovery } from "@effect-gossip/core"
-import { isLive } from "@effect-gossip/core/membership/Membership"
+import { isLive } from "@effect-gossip/core/Membership"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
@@ -22,7 +22,7 @@ describe("the only seed is back within 5 s after a restart under a new name", ()
     ]),
     "as an IP address from a discovery": { gossip: { seeds: [] }, parts: Discovery.layerAddresses(["10.0.0.1:7946"]) }
   }))("%s", (_, options) => {
-    Simulation.runUnsafe({ nodes: 3, ...options }, (sim) =>
+    Simulation.runSync({ nodes: 3, ...options }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("200 seconds")
         yield* restart(sim, ["n0"])
@@ -32,7 +32,7 @@ describe("the only seed is back within 5 s after a restart under a new name", ()
 })
 
 it("a partition heals although all processes have restarted during it, with one host name for all nodes", () => {
-  Simulation.runUnsafe({ nodes: 4, ...byName(({ running }) => running) }, (sim) =>
+  Simulation.runSync({ nodes: 4, ...byName(({ running }) => running) }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("20 seconds")
       const cut = yield* sim.partition(["n0", "n1"])
@@ -44,7 +44,7 @@ it("a partition heals although all processes have restarted during it, with one 
 })
 
 it("two clusters stay separate if one reuses an address that the host name of the other has stopped listing", () => {
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: ["a", "b", "c", "x", "z"],
     hosts: { first: ["a", "b", "c"], second: ["x", "z"] },
     gossip: ({ name }) => ({ seeds: [name < "x" ? "first" : "second"] })
@@ -63,7 +63,7 @@ it("two clusters stay separate if one reuses an address that the host name of th
 })
 
 it("the members find their restarted seed within 3 s, although they have long stopped searching", () => {
-  Simulation.runUnsafe({ nodes: 3, ...byName(["n0"]) }, (sim) =>
+  Simulation.runSync({ nodes: 3, ...byName(["n0"]) }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("200 seconds")
       yield* sim.stop("n0")

@@ -1,8 +1,8 @@
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import { Membership, MembershipProtocol } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import { Membership, MembershipProtocol } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -14,7 +14,7 @@ describe("a seed node that restarts before the others notice its crash", () => {
   for (const nodes of [5, 20, 100]) {
     it(`knows all ${nodes} nodes within 5 s, although its only seed is its own address`, () => {
       for (let seed = 0; seed < (nodes === 100 ? scaled(1, 5) : 5); seed++) {
-        Simulation.runUnsafe({ nodes, seed }, (sim) =>
+        Simulation.runSync({ nodes, seed }, (sim) =>
           Effect.gen(function*() {
             yield* sim.until(sim.isAgreed, { atMost: "5 seconds", every: "100 millis" })
             yield* sim.advance("10 seconds")
@@ -31,7 +31,7 @@ describe("a seed node that restarts before the others notice its crash", () => {
 describe("leaving", () => {
   it("a node that leaves while most others are dead is seen as `Left`, not as `Dead`", () => {
     for (let seed = 0; seed < scaled(5, 20); seed++) {
-      Simulation.runUnsafe({ nodes: 20, seed }, (sim) =>
+      Simulation.runSync({ nodes: 20, seed }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "5 seconds", every: "100 millis" })
           for (const node of sim.nodes.slice(2)) yield* sim.crash(node.name)
@@ -71,7 +71,7 @@ const breaking = (after: number, isToBreak: (id: string) => boolean) =>
 
 describe("nodes with a defect", () => {
   it("nodes find each other again even if the state machines of all nodes restart at the same time", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 5, allowDefects: true, parts: Layer.provide(breaking(3000, () => true), Swim.layer()) },
       (sim) =>
         Effect.gen(function*() {
@@ -92,7 +92,7 @@ describe("nodes with a defect", () => {
   ) {
     it(`nodes emit no further events about known members after a restart (${name})`, () => {
       const layer = Layer.provide(breaking(10_000, (id) => id === "n0"), protocol)
-      Simulation.runUnsafe({ nodes: 4, allowDefects: true, parts: layer }, (sim) =>
+      Simulation.runSync({ nodes: 4, allowDefects: true, parts: layer }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "9 seconds" })
           const events: Array<string> = []

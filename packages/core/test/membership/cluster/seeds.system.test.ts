@@ -1,7 +1,7 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import { isLive } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import { isLive } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -31,7 +31,7 @@ describe("nodes whose only seed is a host name", () => {
   for (const [protocol, layer] of protocols) {
     for (const [behaviour, host] of Object.entries(hosts)) {
       it(`form one cluster when the name service ${behaviour}, with ${protocol}`, () => {
-        Simulation.runUnsafe(
+        Simulation.runSync(
           { nodes: 6, seed: behaviour, parts: layer, hosts: { [service]: host }, gossip: { seeds: [service] } },
           (sim) => sim.until(sim.isAgreed, { atMost: "12 seconds", every: "100 millis" })
         )
@@ -40,7 +40,7 @@ describe("nodes whose only seed is a host name", () => {
 
     it(`merge after they have formed separate clusters, with ${protocol}`, () => {
       const half = (name: string) => Number(name.slice(1)) % 2
-      Simulation.runUnsafe({
+      Simulation.runSync({
         nodes: 6,
         parts: layer,
         hosts: {
@@ -61,7 +61,7 @@ describe("a partition", () => {
   for (const nodes of [2, 5]) {
     it(`heals within 5 s after it has split ${nodes} nodes for 10 s`, () => {
       for (let seed = 0; seed < 10; seed++) {
-        Simulation.runUnsafe({ nodes, seed }, (sim) =>
+        Simulation.runSync({ nodes, seed }, (sim) =>
           Effect.gen(function*() {
             yield* sim.advance(`${5 + seed} seconds`)
             const cut = yield* sim.partition(["n0"])
@@ -81,7 +81,7 @@ describe("a partition", () => {
     ] as const
   ) {
     it(`heals after more than deadRetention, without a seed on the other side, with ${protocol}`, () => {
-      Simulation.runUnsafe({
+      Simulation.runSync({
         nodes: 6,
         parts: layer,
         // the only seed stops before the partition, so that it cannot help to connect the nodes again
@@ -106,7 +106,7 @@ describe("a seed that does not answer at once", () => {
     it(`gets at most 4 connections from a new node while it is busy for 8 s, with ${protocol}`, () => {
       const seeds = ["n0", "n1", "n2"]
       const joiners = ["a", "b", "c", "d"]
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: seeds, seed: 1, parts: layer, gossip: { seeds } },
         (sim) => Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
@@ -122,7 +122,7 @@ describe("a seed that does not answer at once", () => {
   }
 
   it("is found within 5 s after a partition of 12 s has healed", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: ["n0", "a"], seed: 1, start: false, gossip: { seeds: ["n0"] } },
       (sim) => Effect.gen(function*() {
         yield* sim.start("n0")

@@ -1,5 +1,5 @@
-import { MembershipProtocol } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import { MembershipProtocol } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

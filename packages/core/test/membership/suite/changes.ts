@@ -1,4 +1,4 @@
-import { isLive, type Member } from "@effect-gossip/core/membership/Membership"
+import { isLive, type Member } from "@effect-gossip/core/Membership"
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { churn } from "./churn.ts"

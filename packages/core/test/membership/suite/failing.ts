@@ -1,4 +1,4 @@
-import type { Member } from "@effect-gossip/core/membership/Membership"
+import type { Member } from "@effect-gossip/core/Membership"
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import type { Register } from "./fixture.ts"

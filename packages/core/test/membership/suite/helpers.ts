@@ -6,7 +6,7 @@ import {
   type MembershipError,
   type MembershipEvent,
   type Status
-} from "@effect-gossip/core/membership/Membership"
+} from "@effect-gossip/core/Membership"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
 import * as Duration from "effect/Duration"

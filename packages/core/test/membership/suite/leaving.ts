@@ -1,4 +1,4 @@
-import type { Membership } from "@effect-gossip/core/membership/Membership"
+import type { Membership } from "@effect-gossip/core/Membership"
 import { assert } from "@effect/vitest"
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"

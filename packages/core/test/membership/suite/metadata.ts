@@ -1,5 +1,5 @@
-import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
-import { LocalNode } from "@effect-gossip/core/node/LocalNode"
+import { LocalNode } from "@effect-gossip/core/LocalNode"
+import { type Member, Membership } from "@effect-gossip/core/Membership"
 import { assert } from "@effect/vitest"
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"

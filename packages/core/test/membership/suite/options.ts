@@ -1,5 +1,5 @@
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { MembershipProtocol } from "@effect-gossip/core/membership/Membership"
+import type { MembershipProtocol } from "@effect-gossip/core/Membership"
 import type * as Duration from "effect/Duration"
 import type * as Layer from "effect/Layer"
 import { type ClusterOptions, defaults as cluster } from "../../support/conformance.ts"

@@ -1,5 +1,5 @@
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
-import { defaultMaxDatagramSize } from "@effect-gossip/core/transport/Transport"
+import { defaultMaxDatagramSize } from "@effect-gossip/core/Transport"
 import { VirtualTime } from "@effect-gossip/testkit/VirtualTime"
 import { assert } from "@effect/vitest"
 import * as Duration from "effect/Duration"

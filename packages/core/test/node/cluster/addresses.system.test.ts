@@ -1,10 +1,10 @@
 import * as Address from "@effect-gossip/core/Address"
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as Topic from "@effect-gossip/core/topic/Topic"
-import * as SealedTransport from "@effect-gossip/core/transport/SealedTransport"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import * as SealedTransport from "@effect-gossip/core/SealedTransport"
+import * as Swim from "@effect-gossip/core/Swim"
+import * as Topic from "@effect-gossip/core/Topic"
+import { Transport } from "@effect-gossip/core/Transport"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -62,7 +62,7 @@ describe("a node that cannot be reached at its advertised address", () => {
 
     it(`${name}: stays a member in a cluster with IPv4 and IPv6 addresses`, () => {
       const addresses = (name: string): Simulation.Families => name === "n2" ? ["IPv4"] : ["IPv6", "IPv4"]
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 3, seed: 1, addresses, layer: Alerts.layer, ...parts },
         (sim) =>
           Effect.gen(function*() {
@@ -76,7 +76,7 @@ describe("a node that cannot be reached at its advertised address", () => {
 
     for (const reachable of [true, false]) {
       it(`${name}: exchanges messages from behind a NAT that ${reachable ? "forwards the port" : "admits only replies"}`, () => {
-        Simulation.runUnsafe(
+        Simulation.runSync(
           { nodes: 4, seed: 1, start: false, layer: Alerts.layer, ...parts },
           (sim) =>
             Effect.gen(function*() {
@@ -91,7 +91,7 @@ describe("a node that cannot be reached at its advertised address", () => {
     }
 
     it(`${name}: exchanges messages after it has moved behind a NAT that admits only replies`, () => {
-      Simulation.runUnsafe({ nodes: 4, seed: 1, layer: Alerts.layer, ...parts }, (sim) =>
+      Simulation.runSync({ nodes: 4, seed: 1, layer: Alerts.layer, ...parts }, (sim) =>
         Effect.gen(function*() {
           // in this time, the node answers all its peers at its advertised address
           yield* sim.advance("20 seconds")
@@ -104,7 +104,7 @@ describe("a node that cannot be reached at its advertised address", () => {
     const sealed = Layer.provideMerge(layerOfProtocol ?? Swim.layer(), Sealed)
 
     it(`${name}: exchanges messages after it has moved behind a NAT, in a cluster with a key`, () => {
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 4, seed: 1, layer: Alerts.layer, parts: sealed },
         (sim) =>
           Effect.gen(function*() {
@@ -117,7 +117,7 @@ describe("a node that cannot be reached at its advertised address", () => {
     })
 
     it(`${name}: exchanges messages after its NAT has stopped forwarding the port, in a cluster with a key`, () => {
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 4, seed: 1, layer: Alerts.layer, parts: sealed },
         (sim) =>
           Effect.gen(function*() {
@@ -132,7 +132,7 @@ describe("a node that cannot be reached at its advertised address", () => {
   }
 
   it("peers reach the node at its advertised address after the NAT is removed", () => {
-    Simulation.runUnsafe({ nodes: 4, seed: 1, start: false, layer: Alerts.layer }, (sim) =>
+    Simulation.runSync({ nodes: 4, seed: 1, start: false, layer: Alerts.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([Fault.nat("n2", { reachable: false, for: "20 seconds" })])
         for (const { name } of sim.nodes) yield* sim.start(name)
@@ -145,7 +145,7 @@ describe("a node that cannot be reached at its advertised address", () => {
   })
 
   it("keeps a stable status, even if all its datagrams are lost and no peer can open a stream to it", () => {
-    Simulation.runUnsafe({ nodes: 4, seed: 1, start: false, layer: Alerts.layer }, (sim) =>
+    Simulation.runSync({ nodes: 4, seed: 1, start: false, layer: Alerts.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.network.setNat(sim.nodes[2]!.address, { outside, reachable: false })
         yield* sim.inject([Fault.blockUdp(["n2"])])
@@ -164,7 +164,7 @@ describe("a node that cannot be reached at its advertised address", () => {
       const line = String(message)
       if (logLevel === "Warn" && /advertises|no datagram/.test(line)) lines.push(line)
     })
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 3,
       seed: 1,
       addresses: (name) => name === "n2" ? ["IPv4"] : ["IPv6", "IPv4"],
@@ -185,7 +185,7 @@ describe("a node that restarts on the same socket, and advertises another addres
           Transport,
           Transport.useSync((transport) => starts++ === 0 ? transport : { ...transport, address: outside })
         )
-        Simulation.runUnsafe({
+        Simulation.runSync({
           nodes: 3,
           seed: 1,
           parts: (node) => Layer.merge(parts ?? Swim.layer(), node.name === "n2" ? layerMoved : Layer.empty)

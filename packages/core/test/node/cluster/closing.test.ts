@@ -1,7 +1,7 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
+import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as VirtualTime from "@effect-gossip/testkit/VirtualTime"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -26,7 +26,7 @@ describe("closing", () => {
   // close the node before it joins, while it joins or probes, after a member has died, and much later
   for (const millis of [0, 0.5, 1, 1.5, 2, 3, 7, 150, 600, 999.5, 1000, 1500, 2500, 8000, 30_000]) {
     it(`a node that closes after ${millis} ms leaves no fiber, timer or open transport behind`, () => {
-      VirtualTime.runUnsafe(
+      VirtualTime.runSync(
         Effect.gen(function*() {
           const time = yield* VirtualTime.VirtualTime
           const network = MemoryTransport.makeNetwork()
@@ -64,7 +64,7 @@ describe("closing", () => {
   }
 
   it("closing a node takes at most `leaveTimeout`, even if no other node is running", () => {
-    VirtualTime.runUnsafe(
+    VirtualTime.runSync(
       Effect.gen(function*() {
         const time = yield* VirtualTime.VirtualTime
         const network = MemoryTransport.makeNetwork()

@@ -1,4 +1,4 @@
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Duration, Effect, Fiber, Layer, Logger, Schema, type Scope, Stream } from "effect"
@@ -37,7 +37,7 @@ const run = <E>(
     Hang: () => Effect.never,
     Feed: () => Stream.fromEffectRepeat(Effect.sync(() => seen.produced++))
   })
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: 3,
     seed,
     link,

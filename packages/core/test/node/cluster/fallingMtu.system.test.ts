@@ -1,7 +1,7 @@
-import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
-import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
-import { Status } from "@effect-gossip/core/node/Status"
-import * as Topic from "@effect-gossip/core/topic/Topic"
+import { Broadcast } from "@effect-gossip/core/Broadcast"
+import * as DirectMail from "@effect-gossip/core/DirectMail"
+import { Status } from "@effect-gossip/core/Status"
+import * as Topic from "@effect-gossip/core/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -23,7 +23,7 @@ describe("a node on a path whose largest datagram shrinks", () => {
     ["just below that size", [{ mtu: 1500, size: 1200 }, { mtu: 1252, size: 1270 }, { mtu: 1252, size: 1200 }]],
     ["twice", [{ mtu: 1200, size: 1300 }, { mtu: 600, size: 700 }]]
   ])("delivers all messages after the limit has fallen %s", (_title, phases) => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, layer: News.layer },
       Effect.fnUntraced(function*(sim) {
         let received = 0
@@ -50,7 +50,7 @@ describe("a node on a path whose largest datagram shrinks", () => {
   it("notices the limit under a steady load, although its small pings still get their answers", () => {
     // Repairs would send datagrams of other sizes, and so reveal the limit by chance.
     const gossip = { broadcast: { retention: "1 hour", antiEntropy: { interval: "20 minutes" } } } as const
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, gossip, parts: DirectMail.layer(), link: { latency: "20 millis" } },
       (sim) => Effect.gen(function*() {
         let received = 0

@@ -1,6 +1,6 @@
 /** A high latency stands for the queue of a process that lacks CPU time: every datagram arrives, but late. */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Membership } from "@effect-gossip/core/Membership"
+import { Status } from "@effect-gossip/core/Status"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -8,7 +8,7 @@ import * as Effect from "effect/Effect"
 
 /** Injects the faults, 5 s apart, and watches all nodes for some seconds after the last one. */
 const observe = (faults: ReadonlyArray<Fault.Fault>, seconds: number, nodes = 12) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes, seed: 1 },
     (sim) => Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })

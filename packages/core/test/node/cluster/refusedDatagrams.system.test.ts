@@ -39,7 +39,7 @@ const simulate = <E>(
   const Common = Layer.merge(protocols[protocol], Logger.layer([Logger.make(({ message }) => log.push(`${message}`))]))
   const parts = ({ name }: Simulation.SimulatedNode) => Layer.merge(Common, name === "n1" ? Firewall : Layer.empty)
   const options = { nodes, seed: 1, start: false, layer: News.layer, parts, minimumLogLevel: "Warn" } as const
-  Simulation.runUnsafe(options, (sim) =>
+  Simulation.runSync(options, (sim) =>
     Effect.gen(function*() {
       if (dropsIncoming) yield* sim.inject(Fault.blockUdp(["n1"], { at: from }))
       for (const { name } of sim.nodes) yield* sim.start(name)

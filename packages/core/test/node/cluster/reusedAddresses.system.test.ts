@@ -1,8 +1,8 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import { isLive, Membership } from "@effect-gossip/core/Membership"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -24,7 +24,7 @@ describe("two clusters with the same name", () => {
     // the node `z` starts before or after the crashed node is declared dead
     for (const pause of ["200 millis", "1 minute"] as const) {
       it(`stay separate if a node reuses the address of a crashed node from the other cluster after ${pause}, with ${protocol}`, () => {
-        Simulation.runUnsafe({
+        Simulation.runSync({
           nodes: ["a", "b", "c", "x", "y", "z"],
           parts: layer,
           layer: Routes.layer,
@@ -59,7 +59,7 @@ describe("the address of a dead seed", () => {
     program: (sim: Simulation.Simulation) => Effect.Effect<unknown, Simulation.SimulationError>
   ) => {
     const seeds: { [name: string]: string } = { a: "a", b: "a", c: "a", x: "x", y: "x" }
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: Object.keys(seeds),
       gossip: ({ name }) => ({ seeds: [seeds[name]!] })
     }, (sim) =>
@@ -95,7 +95,7 @@ describe("two members that restart with swapped addresses", () => {
   const protocols = { Swim: Swim.layer(), Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
   for (const [title, protocol] of Object.entries(protocols)) {
     it(`are known at their new addresses within 3 s, with ${title}`, () => {
-      Simulation.runUnsafe({ nodes: 5, parts: protocol }, (sim) =>
+      Simulation.runSync({ nodes: 5, parts: protocol }, (sim) =>
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
           const [, one, two] = sim.nodes
@@ -110,7 +110,7 @@ describe("two members that restart with swapped addresses", () => {
 
 describe("nodes of another cluster", () => {
   it("joining a node of another cluster fails, and the error names both clusters", () => {
-    const problem = Simulation.runUnsafe(
+    const problem = Simulation.runSync(
       { nodes: ["a", "b"], gossip: ({ name }) => ({ seeds: ["b"], cluster: name === "a" ? "blue" : "green" }) },
       (sim) => sim.on("a", Effect.flatMap(Membership, ({ join }) => Effect.flip(join([sim.nodes[1]!.address]))))
     )

@@ -5,12 +5,12 @@ import { countConnections, Users, withUsers } from "./connections.ts"
 
 it("few members connect to a new node that has a short list", () => {
   const options = { nodes: 16, seed: 1, layer: withUsers }
-  const { busiest } = Simulation.runUnsafe(options, (sim) => countConnections(sim, sim.join("new")))
+  const { busiest } = Simulation.runSync(options, (sim) => countConnections(sim, sim.join("new")))
   assert.isAtMost(busiest, 15)
 })
 
 it("all members get a new list that exceeds a datagram", () =>
-  Simulation.runUnsafe({ nodes: 9, layer: Users.layer }, (sim) =>
+  Simulation.runSync({ nodes: 9, layer: Users.layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("3 seconds")
       yield* sim.join("new")

@@ -22,7 +22,7 @@ const assertEntries = Effect.fnUntraced(function*(sim: Simulation.Simulation<Onl
 })
 
 it("a new member that stands still for 1.5 s causes at most 25 connections among 30 nodes", () =>
-  Simulation.runUnsafe({ nodes: 30, layer: withEntries(1) }, (sim) =>
+  Simulation.runSync({ nodes: 30, layer: withEntries(1) }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("12 seconds")
       const before = sim.network.totals().connections
@@ -49,7 +49,7 @@ it.each([0, 1, 50])("anti-entropy brings a list of %i entries if its rumors and 
   Plant.during(
     Plant.all(loseAnswers, loseRumors),
     () =>
-      Simulation.runUnsafe({ nodes: 10, layer: withEntries(count) }, (sim) =>
+      Simulation.runSync({ nodes: 10, layer: withEntries(count) }, (sim) =>
         Effect.gen(function*() {
           yield* sim.advance("5 seconds")
           yield* sim.join("new")

@@ -52,7 +52,7 @@ export const cluster = <E>(
   >,
   parts = Swim.layer()
 ) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes, seed: 1, parts, layer: Players.layer, atMost: "1 day" },
     (sim: Sim) =>
       Effect.gen(function*() {

@@ -8,6 +8,6 @@ for (const [kind, bounds] of [["short", {}], ["long", longFaults]] as const) {
     timeout: 3_600_000
   }, () => {
     const found = Simulation.explore({ ...presenceSearch(bounds), seeds: 500 })
-    assert(found._tag === "Held", Simulation.format(found))
+    assert(found._tag === "Passed", Simulation.format(found))
   })
 }

@@ -9,7 +9,7 @@ import { cluster, Players, players, protocols, seen, type Sim } from "./players.
 
 describe("presence", () => {
   it("all 10 nodes list 10,000 entries within a second, and an update does not resend unchanged entries", () => {
-    Simulation.runUnsafe({ nodes: 10, seed: 1, layer: Players.layer }, (sim: Sim) =>
+    Simulation.runSync({ nodes: 10, seed: 1, layer: Players.layer }, (sim: Sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         for (const name of sim.running()) {

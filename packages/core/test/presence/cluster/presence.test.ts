@@ -96,7 +96,7 @@ describe("presence", () => {
   // `presence.scale.ts` runs the same search with more seeds
   it("nodes see exactly the entries of running processes, after faults of all kinds", () => {
     const found = Simulation.explore({ ...presenceSearch(longFaults), seeds: [4], maxShrinks: 20 })
-    assert(found._tag === "Held", Simulation.format(found))
+    assert(found._tag === "Passed", Simulation.format(found))
   })
 
   it("nodes hold no entries of a dead owner", () => {

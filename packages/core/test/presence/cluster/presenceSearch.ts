@@ -3,10 +3,10 @@
  * publish.
  */
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import * as Presence from "@effect-gossip/core/presence/Presence"
-import type { ReplicationError } from "@effect-gossip/core/replication/Replication"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as Presence from "@effect-gossip/core/Presence"
+import type { ReplicationError } from "@effect-gossip/core/Replication"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"

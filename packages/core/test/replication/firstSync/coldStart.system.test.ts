@@ -1,5 +1,5 @@
 import { Crdt, Presence, ReplicaStore, ReplicatedCrdt } from "@effect-gossip/core"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import { Transport } from "@effect-gossip/core/Transport"
 import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"

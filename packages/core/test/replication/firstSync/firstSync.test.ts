@@ -1,5 +1,5 @@
 import { Crdt, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
-import { Transport } from "@effect-gossip/core/transport/Transport"
+import { Transport } from "@effect-gossip/core/Transport"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"

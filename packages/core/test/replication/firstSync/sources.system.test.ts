@@ -28,7 +28,7 @@ describe("a new node has the data when it is ready", () => {
       yield* Effect.forkScoped(Effect.map(lifecycle.joined, () => (hasJoined = true)))
       if (given.delay !== undefined) yield* Effect.sleep(given.delay)
     }))
-    return Simulation.runUnsafe(
+    return Simulation.runSync(
       {
         nodes: given.nodes ?? 2,
         start: false,

@@ -140,7 +140,7 @@ describe("new nodes", () => {
 
   it("a new node receives each entry only once, even if all others compare their entries with it", () => {
     const count = scaled(2000, 5000)
-    const cluster = new Cluster(5, { maxChunk: 64 * 1024, limits: { maxValueSize: 4096 } })
+    const cluster = new Cluster(5, { maxChunkSize: 64 * 1024, limits: { maxValueSize: 4096 } })
     const fresh = cluster.nodes[4]!
     for (const node of cluster.nodes) if (node !== fresh) node.start()
     for (const node of cluster.nodes) if (node !== fresh) node.open()
@@ -162,7 +162,7 @@ describe("new nodes", () => {
   })
 
   it("a new node receives all entries, even if this takes several messages and the others write in the meantime", () => {
-    const cluster = new Cluster(3, { maxChunk: 16 * 1024, limits: { maxValueSize: 4096 } })
+    const cluster = new Cluster(3, { maxChunkSize: 16 * 1024, limits: { maxValueSize: 4096 } })
     for (const node of [0, 1]) {
       cluster.nodes[node]!.start()
       cluster.nodes[node]!.open()

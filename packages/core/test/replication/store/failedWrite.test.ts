@@ -8,7 +8,7 @@ class Prices extends ReplicatedMap.Service<Prices>()("Prices", { key: Schema.Str
 it("a write that fails with StoreFailed still takes effect, and is stored later", () => {
   const layer = Layer.provide(Prices.layer, ReplicaStore.layerKeyValueStore())
   const price = Prices.use((prices) => prices.get("tea"))
-  Simulation.runUnsafe({ nodes: 2, seed: 1, layer }, (sim) =>
+  Simulation.runSync({ nodes: 2, seed: 1, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("3 seconds")
       yield* sim.inject(Fault.disk("n0", { for: "10 seconds" }))

@@ -44,7 +44,7 @@ const failTimes = (times: number): Obstacle => {
  * its state 10 s later.
  */
 const restartWith = (newDisk: typeof disk) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     {
       nodes: ["old"],
       layer: Flags.layer,

@@ -1,11 +1,11 @@
 /** Tests of `ReplicaSuite`. */
-import { PNCounter } from "@effect-gossip/core/crdt/Crdt"
+import { PNCounter } from "@effect-gossip/core/Crdt"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
-import * as ReplicatedCrdt from "@effect-gossip/core/replication/ReplicatedCrdt"
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
-import type * as Replication from "@effect-gossip/core/replication/Replication"
-import type { ReplicationError } from "@effect-gossip/core/replication/Replication"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
+import * as ReplicatedCrdt from "@effect-gossip/core/ReplicatedCrdt"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import type * as Replication from "@effect-gossip/core/Replication"
+import type { ReplicationError } from "@effect-gossip/core/Replication"
 import type { Link } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import type { VirtualTime } from "@effect-gossip/testkit/VirtualTime"
@@ -290,7 +290,7 @@ export const cases = (options: Options): ReadonlyArray<Case> => {
   ) => ({
     name,
     run: () =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: names, seed: `${seed}/${name}`, link, parts, gossip: { replication }, layer },
         (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "1 minute" }), run(sim, settings))
       )

@@ -15,7 +15,7 @@ const layer = Layer.merge(Busy.layer, Quiet.layer)
 
 /** Returns what the slow node gets first: "message" or "gap". `step` is the time of each of its steps, in milliseconds. */
 const firstEvent = (step: number, retention: number) =>
-  Simulation.runUnsafe({ nodes, layer, gossip: { broadcast: { retention } } }, (sim) =>
+  Simulation.runSync({ nodes, layer, gossip: { broadcast: { retention } } }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance(retention / 2)
       const events: Array<string> = []

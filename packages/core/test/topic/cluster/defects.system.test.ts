@@ -69,7 +69,7 @@ const stages: ReadonlyArray<readonly [Class, string]> = [
 
 /** Publishes a burst of five messages, which travel in two batches. The publisher then stops. */
 const run = () =>
-  Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: Feed.layer }, (sim) =>
+  Simulation.runSync({ nodes: 2, allowDefects: true, layer: Feed.layer }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
       const subscribers = [yield* listen(sim, "n0"), yield* listen(sim, "n1")]
@@ -92,7 +92,7 @@ describe.each(stages.map(([owner, method]) => ({ owner, method, name: `${owner.n
       )
       for (const { gaps, messages } of subscribers) {
         assertMessagesOrGap({ gaps, messages }, accepted)
-        // a call that fails with `Broken` may still have published its message
+        // a call that fails with `ProtocolDefect` may still have published its message
         assert.isAtMost(messages, Math.min(5, accepted + 1))
       }
     })
@@ -101,7 +101,7 @@ describe.each(stages.map(([owner, method]) => ({ owner, method, name: `${owner.n
 
 it("`publish` does not succeed while a lasting defect keeps a batch open, nor after the node has stopped", () => {
   const run = () =>
-    Simulation.runUnsafe({ nodes: 1, allowDefects: true, layer: Feed.layer }, (sim) =>
+    Simulation.runSync({ nodes: 1, allowDefects: true, layer: Feed.layer }, (sim) =>
       Effect.gen(function*() {
         const feed = yield* sim.on("n0", Feed)
         const publish = Effect.match(feed.publish({ sentAt: 0, padding: "" }), {
@@ -114,12 +114,16 @@ it("`publish` does not succeed while a lasting defect keeps a batch open, nor af
         yield* sim.stop("n0")
         return [first, yield* Fiber.join(duringDefect), yield* publish]
       }))
-  assert.deepStrictEqual(Plant.during(defectIn(Logs, "append", () => true), run), ["Broken", "Broken", "Stopped"])
+  assert.deepStrictEqual(Plant.during(defectIn(Logs, "append", () => true), run), [
+    "ProtocolDefect",
+    "ProtocolDefect",
+    "Stopped"
+  ])
 })
 
 it("a defect while the full log evicts a batch does not publish the next batch twice", () => {
   const run = () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 2, allowDefects: true, layer: Feed.layer, gossip: { broadcast: { maxRumors: 16 } } },
       (sim) =>
         Effect.gen(function*() {
@@ -140,7 +144,7 @@ describe("on a topic without order", () => {
 
   /** Publishes one message, and returns what the subscriber of each node gets. */
   const run = () =>
-    Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: Unordered.layer }, (sim) =>
+    Simulation.runSync({ nodes: 2, allowDefects: true, layer: Unordered.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
         const received = { n0: [] as Array<string>, n1: [] as Array<string> }
@@ -181,7 +185,7 @@ describe("on a topic without order", () => {
 
 /** Runs some steps with the nodes n0 and n1, and returns what the only subscriber, at n1, has got. */
 const heardByMember = <E>(steps: (sim: Sim) => ReadonlyArray<Effect.Effect<unknown, E>>) =>
-  Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: Feed.layer }, (sim) =>
+  Simulation.runSync({ nodes: 2, allowDefects: true, layer: Feed.layer }, (sim) =>
     Effect.gen(function*() {
       yield* agree(sim)
       const heard = yield* listen(sim, "n1")
@@ -234,7 +238,7 @@ describe("a subscriber gets a gap", () => {
     ["the report of the gap", () => defectIn(Channels, "reportGap", (call) => call === 1)]
   ])("for a long split, although a defect interrupts %s", (_, makeDefect) => {
     const run = () =>
-      Simulation.runUnsafe(
+      Simulation.runSync(
         { nodes: 4, allowDefects: true, layer: Feed.layer, gossip: { broadcast: { retention: "10 seconds" } } },
         (sim) =>
           Effect.gen(function*() {
@@ -252,7 +256,7 @@ describe("a subscriber gets a gap", () => {
 describe("a member that is cut off while the publisher ends", () => {
   /** n0 publishes three messages and ends, so that only n1 keeps them. n2 returns within the retention. */
   const run = (end: "stop" | "crash" = "stop") =>
-    Simulation.runUnsafe({ nodes: 3, allowDefects: true, layer: Feed.layer }, (sim) =>
+    Simulation.runSync({ nodes: 3, allowDefects: true, layer: Feed.layer }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const heard = yield* listen(sim, "n2")
@@ -326,7 +330,7 @@ describe("a member that is cut off while the publisher ends", () => {
 
 it("a node that stops passes on the messages of a killed publisher, although a defect has hidden that death", () => {
   const run = () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 3, allowDefects: true, layer: Feed.layer, gossip: { seeds: ["n0", "n1", "n2"] } },
       (sim) =>
         Effect.gen(function*() {
@@ -356,7 +360,7 @@ describe("a message that throws each time becomes a gap of the kind `Lost`, and 
   }
 
   const run = () =>
-    Simulation.runUnsafe({ nodes: 2, allowDefects: true, layer: News.layer }, (sim) =>
+    Simulation.runSync({ nodes: 2, allowDefects: true, layer: News.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
         const heard = new Set<string>()

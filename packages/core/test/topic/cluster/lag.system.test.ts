@@ -19,7 +19,7 @@ const run = <E>(
   options: Pick<Simulation.Options<Bulk>, "nodes" | "seed" | "gossip" | "parts">,
   test: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { seed: 1, link: { latency: 0.25 }, layer: Layer.merge(Bulk.layer, Alarm.layer), ...options },
     (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "10 seconds" }), test(sim))
   )

@@ -380,5 +380,5 @@ export const search = (seed: number, hasZones = false, totals: Counts = {}): str
       }))
     )
   })
-  return found._tag === "Held" ? undefined : Simulation.format(found)
+  return found._tag === "Passed" ? undefined : Simulation.format(found)
 }

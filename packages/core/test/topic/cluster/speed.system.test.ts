@@ -39,7 +39,7 @@ const run = <E>(
   options: Partial<Pick<Simulation.Options<News>, "nodes" | "gossip" | "parts" | "link">>,
   test: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) =>
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 3, seed: 1, layer: Layer.merge(News.layer, Prices.layer), ...options },
     (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "10 seconds" }), test(sim))
   )

@@ -20,7 +20,7 @@ describe("a topic", () => {
       batchInterval: "300 millis",
       roundInterval: "1 second"
     })
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes, seed: 1, layer: Reports.layer, parts: strategy, link: { latency: 100 } },
       (sim) =>
         Effect.gen(function*() {

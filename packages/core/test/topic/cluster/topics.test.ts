@@ -30,7 +30,7 @@ const listen = Effect.fnUntraced(function*(sim: Simulation.Simulation<Reports>) 
 
 describe("a topic", () => {
   it("delivers a burst of messages to all nodes, even if it is larger than the store of a node", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 3, seed: 1, layer: Reports.layer, gossip: { broadcast: { maxRumors: 512 } } },
       (sim) =>
         Effect.gen(function*() {
@@ -46,7 +46,7 @@ describe("a topic", () => {
   })
 
   it("delivers the batches of a node that stops immediately after its last message", () => {
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 3, seed: 1, layer: Reports.layer, gossip: { broadcast: { maxRumors: 512 } } },
       (sim) =>
         Effect.gen(function*() {
@@ -65,7 +65,7 @@ describe("a topic", () => {
   it("large messages cross a slow link only once, even if its streams break and the publisher crashes", () => {
     const nodes = ["n0", "n1", "n2", "branch"]
     const bandwidth = 62_500
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes, seed: 1, layer: Reports.layer, faults: [Fault.link(["branch"], { bandwidth, latency: 30 })] },
       (sim) =>
         Effect.gen(function*() {
@@ -92,7 +92,7 @@ describe("a topic", () => {
 it("one lost small batch is repaired by two messages", () => {
   // direct mail sends a rumor only once, and anti-entropy comes too late
   const gossip = { broadcast: { antiEntropy: { interval: "50 seconds" } } } as const
-  Simulation.runUnsafe(
+  Simulation.runSync(
     { nodes: 2, layer: Reports.layer, parts: DirectMail.layer(), gossip },
     (sim) =>
       Effect.gen(function*() {

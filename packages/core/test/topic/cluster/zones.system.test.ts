@@ -46,7 +46,7 @@ const simulate = <E>(
   zones: string,
   test: (cluster: Effect.Success<ReturnType<typeof start>>) => Effect.Effect<void, E, Scope.Scope>
 ) =>
-  Simulation.runUnsafe({
+  Simulation.runSync({
     nodes: zones.length,
     seed: 1,
     layer: Layer.mergeAll(News.layer, Values.layer, Online.layer),
@@ -236,7 +236,7 @@ describe("three zones", () => {
   )
 
   it("send at most two datagrams per second for each idle node with a map", () =>
-    Simulation.runUnsafe(
+    Simulation.runSync(
       { nodes: 9, seed: 1, layer: Values.layer, gossip: (_, index) => ({ zone: three[index]! }) },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", Values.use((values) => values.set("key", "value")))

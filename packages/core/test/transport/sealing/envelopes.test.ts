@@ -1,4 +1,4 @@
-import { cipher } from "@effect-gossip/core/transport/PortableCipher"
+import { cipher } from "@effect-gossip/core/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
 import type { Clock } from "effect/Clock"
 import { makeKey } from "../../../src/transport/internal/sealing/clusterKeys.ts"

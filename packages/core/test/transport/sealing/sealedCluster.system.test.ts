@@ -1,5 +1,5 @@
 import { Gossip, ReplicatedMap, Topic } from "@effect-gossip/core"
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Option, Schema, type Scope, Stream } from "effect"
@@ -35,7 +35,7 @@ const test = <E>(
 ) =>
   it(title, () => {
     const setup: Setup = { mode, files: {} }
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: names,
       gossip: { seeds: names },
       parts: ({ name }) =>
@@ -128,7 +128,7 @@ describe("a sealed cluster", () => {
   it("makes both sides warn about the cluster key if the seed has none", () => {
     let log = ""
     const logger = Logger.layer([Logger.make(({ message }) => log += String(message))])
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 2,
       gossip: { seeds: ["n0"] },
       minimumLogLevel: "Warn",

@@ -1,5 +1,5 @@
-import { Cipher } from "@effect-gossip/core/transport/Cipher"
-import { cipher } from "@effect-gossip/core/transport/PortableCipher"
+import { Cipher } from "@effect-gossip/core/Cipher"
+import { cipher } from "@effect-gossip/core/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
 import { Bytes, Effect, Fiber } from "effect"
 import { ByteQueue } from "../../../src/internal/collections/byteQueue.ts"

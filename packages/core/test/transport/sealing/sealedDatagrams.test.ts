@@ -1,5 +1,5 @@
 import type { Address } from "@effect-gossip/core/Address"
-import type { DatagramReceiver } from "@effect-gossip/core/transport/Transport"
+import type { DatagramReceiver } from "@effect-gossip/core/Transport"
 import { assert, describe } from "@effect/vitest"
 import { Clock, Effect } from "effect"
 import { addressOf, collidingKey, keyOf, type Mode, newKey, oldKey, plainTransport, seal, test } from "./sealing.ts"

@@ -3,8 +3,8 @@
  * implementation: a second one made them, with the Python packages `noiseprotocol` 0.3.1 and `cryptography`. So
  * `--update` never writes them, and a change needs a new version.
  */
-import { Cipher } from "@effect-gossip/core/transport/Cipher"
-import { cipher } from "@effect-gossip/core/transport/PortableCipher"
+import { Cipher } from "@effect-gossip/core/Cipher"
+import { cipher } from "@effect-gossip/core/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
 import { Bytes, Clock, Effect, Fiber } from "effect"
 import * as SecureRandom from "effect/crypto/SecureRandom"

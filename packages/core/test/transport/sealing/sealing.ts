@@ -1,8 +1,8 @@
 /** Helpers for the tests of sealing. */
 import * as Address from "@effect-gossip/core/Address"
-import * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
-import * as SealedTransport from "@effect-gossip/core/transport/SealedTransport"
-import { type Connection, Transport } from "@effect-gossip/core/transport/Transport"
+import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
+import * as SealedTransport from "@effect-gossip/core/SealedTransport"
+import { type Connection, Transport } from "@effect-gossip/core/Transport"
 import * as VirtualTime from "@effect-gossip/testkit/VirtualTime"
 import { assert, it } from "@effect/vitest"
 import { Bytes, Context, Effect, FileSystem, Layer, Logger, type Scope } from "effect"
@@ -40,7 +40,7 @@ export const test = (
   it(
     title,
     () =>
-      VirtualTime.runUnsafe(
+      VirtualTime.runSync(
         Effect.provide(Effect.scoped(Effect.gen(body)), [MemoryTransport.layerNetwork, Logger.layer([])])
       )
   )

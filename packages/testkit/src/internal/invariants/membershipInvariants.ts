@@ -1,6 +1,6 @@
 /** The invariants that make up `Invariant.membership`. */
 import { Metrics as GossipMetrics } from "@effect-gossip/core/Gossip"
-import { isLive, type Member } from "@effect-gossip/core/membership/Membership"
+import { isLive, type Member } from "@effect-gossip/core/Membership"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Metric from "effect/Metric"

@@ -1,6 +1,6 @@
 /** Delivers, delays and drops the datagrams of a simulated network, and keeps its connections. */
 import type { Address } from "@effect-gossip/core/Address"
-import type * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
+import type * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
 import type * as Random from "effect/Random"
 import type { DropReason, Totals } from "../../SimulatedNetwork.ts"
 import type { Timing } from "../virtualTime/timing.ts"

@@ -56,7 +56,9 @@ export const checkMakeOptions = (options: object): Effect.Effect<void, Simulatio
   for (const [option, value] of Object.entries(options)) {
     const isIgnored = option in simulationOptions && !(option in makeOptions)
     if (!isIgnored || value === undefined) continue
-    const advice = option === "link" ? "Pass it to `SimulatedNetwork.layer`" : "Use `it.simulation` or `Simulation.run`"
+    const advice = option === "link"
+      ? "Pass it to `SimulatedNetwork.layer`"
+      : "Use `it.simulation` or `Simulation.runSync`"
     return refuse({ option, problem: `\`Simulation.make\` does not apply this option. ${advice}` })
   }
   return Effect.void

@@ -1,6 +1,6 @@
 /** Helpers that read from and write to the ends of a connection. */
 import type { Address } from "@effect-gossip/core/Address"
-import type { Connection, Handler, Transport } from "@effect-gossip/core/transport/Transport"
+import type { Connection, Handler, Transport } from "@effect-gossip/core/Transport"
 import * as Bytes from "effect/Bytes"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"

@@ -3,7 +3,7 @@
  */
 import type { Address } from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { TransportError } from "@effect-gossip/core/transport/Transport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import type * as Cause from "effect/Cause"
 import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"

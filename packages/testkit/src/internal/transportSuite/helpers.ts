@@ -2,8 +2,8 @@
  * Helpers for the tests of `TransportSuite`: test data and expected errors.
  */
 import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { Packet } from "@effect-gossip/core/transport/MemoryTransport"
-import type { TransportError } from "@effect-gossip/core/transport/Transport"
+import type { Packet } from "@effect-gossip/core/MemoryTransport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import type { Receiver } from "./peer.ts"

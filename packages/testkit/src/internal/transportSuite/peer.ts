@@ -1,6 +1,6 @@
 /** Wraps a `Transport` so that a test can send datagrams as effects, and read received datagrams from a queue. */
-import type { Packet } from "@effect-gossip/core/transport/MemoryTransport"
-import { type Transport, TransportError } from "@effect-gossip/core/transport/Transport"
+import type { Packet } from "@effect-gossip/core/MemoryTransport"
+import { type Transport, TransportError } from "@effect-gossip/core/Transport"
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"

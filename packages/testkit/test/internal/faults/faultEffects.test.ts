@@ -9,7 +9,7 @@ const slowStop = (time: Duration.Input) => Layer.effectDiscard(Effect.addFinaliz
 const readsAtStart = Layer.effectDiscard(Effect.flatMap(SimulatedStore.link("db"), (link) => link(Effect.void, String)))
 
 it("a crash hits a node that is stopping", () => {
-  Simulation.runUnsafe({ nodes: 3, layer: slowStop("10 seconds") }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 3, layer: slowStop("10 seconds") }, (sim) => Effect.gen(function*() {
     yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
     yield* sim.inject(Fault.crash("n1", { at: "2 seconds" }))
     yield* sim.stop("n1")
@@ -19,14 +19,14 @@ it("a crash hits a node that is stopping", () => {
 })
 
 it("a deploy goes on when it has killed a process", () => {
-  Simulation.runUnsafe({ nodes: 2, layer: slowStop("5 minutes") }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 2, layer: slowStop("5 minutes") }, (sim) => Effect.gen(function*() {
     yield* sim.perform(Operation.rollingDeploy({}))
     assert.isBelow(sim.now(), 120_000)
   }))
 })
 
 it("`heal` cancels a scheduled crash", () => {
-  Simulation.runUnsafe({ nodes: 3, layer: slowStart }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 3, layer: slowStart }, (sim) => Effect.gen(function*() {
     yield* sim.inject([Fault.crash("n1", { for: "1 minute" }), Fault.crash("n2", { at: "2 seconds" })])
     yield* sim.heal
     assert.deepStrictEqual(sim.running(), ["n0", "n1", "n2"])
@@ -34,14 +34,14 @@ it("`heal` cancels a scheduled crash", () => {
 })
 
 it("`heal` ends an outage for which a restart waits", () => {
-  Simulation.runUnsafe({ nodes: 2, layer: readsAtStart }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 2, layer: readsAtStart }, (sim) => Effect.gen(function*() {
     yield* sim.inject([Fault.crash("n1", { for: "1 minute" }), Fault.storeOutage()])
     yield* sim.heal
   }))
 })
 
 it("a machine without power does not answer a SYN", () => {
-  Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1 }, (sim) => Effect.gen(function*() {
     yield* sim.crash("n0")
     const transport = yield* sim.network.open({ address: Address.fromStringUnsafe("10.9.9.9:1") })
     const before = sim.now()
@@ -51,7 +51,7 @@ it("a machine without power does not answer a SYN", () => {
 })
 
 it("a full disk is still full after a disk fault", () => {
-  Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1 }, (sim) => Effect.gen(function*() {
     yield* (yield* sim.disk("n0")).setFaults({ full: true })
     yield* sim.inject(Fault.disk("n0", { reads: 1, for: 100 }))
     yield* sim.advance(200)
@@ -61,7 +61,7 @@ it("a full disk is still full after a disk fault", () => {
 })
 
 it("a pause hits a node that is stopping", () => {
-  Simulation.runUnsafe({ nodes: 1, layer: slowStop("2 seconds") }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1, layer: slowStop("2 seconds") }, (sim) => Effect.gen(function*() {
     yield* sim.inject(Fault.pause("n0", { at: "1 second", for: "9 seconds" }))
     yield* sim.stop("n0")
     assert.isAtLeast(sim.now(), 10_000)
@@ -69,7 +69,7 @@ it("a pause hits a node that is stopping", () => {
 })
 
 it("a crash hits the successor in a deploy with a surge", () => {
-  Simulation.runUnsafe({ nodes: 1, layer: slowStop("20 seconds") }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1, layer: slowStop("20 seconds") }, (sim) => Effect.gen(function*() {
     yield* sim.inject(Fault.crash("n0", { at: "15 seconds", for: "1 second" }))
     yield* sim.perform(Operation.rollingDeploy({ names: "new", surge: 1 }))
     assert.strictEqual(sim.lifeOf("n0.1"), 2)
@@ -83,7 +83,7 @@ const deployWith = (failure: Effect.Effect<void, string>, allowDefects = false) 
     starts++
     return starts === 2 ? failure : Effect.void
   }))
-  Simulation.runUnsafe({ nodes: 1, layer, allowDefects }, (sim) => sim.perform(Operation.rollingDeploy({})))
+  Simulation.runSync({ nodes: 1, layer, allowDefects }, (sim) => sim.perform(Operation.rollingDeploy({})))
   return starts
 }
 
@@ -97,14 +97,14 @@ it("a deploy tries again after a typed error, or after an allowed defect", () =>
 })
 
 it("the quiet time counts from the end of the start of a joining node", () => {
-  Simulation.runUnsafe({ nodes: 1, layer: slowStart }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1, layer: slowStart }, (sim) => Effect.gen(function*() {
     yield* sim.inject(Fault.join("guest"))
     assert.strictEqual(sim.quietFor(), 0)
   }))
 })
 
 it("`heal` does not restart a crashed node whose join it has ended", () => {
-  Simulation.runUnsafe({ nodes: 1 }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1 }, (sim) => Effect.gen(function*() {
     yield* sim.inject([Fault.join("guest", { for: "1 minute" }), Fault.crash("guest", { for: "30 seconds" })])
     yield* sim.heal
     assert.deepStrictEqual(sim.running(), ["n0"])

@@ -17,7 +17,7 @@ const statusOf = (sim: Simulation.Simulation, observer: string, of: string) =>
 
 describe("faults", () => {
   it("a fault starts and ends at the given times", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.partition(["n2"], { at: "2 seconds", for: "3 seconds" }))
         const [a, , c] = sim.nodes.map(({ address }) => address)
@@ -31,7 +31,7 @@ describe("faults", () => {
   })
 
   it("a fault can be ended early, even before it has started", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         const [a, b] = sim.nodes.map(({ address }) => address)
         const { end } = yield* sim.inject([
@@ -47,7 +47,7 @@ describe("faults", () => {
   })
 
   it("`heal` ends every fault", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([
           Fault.partition(["n0"]),
@@ -60,7 +60,7 @@ describe("faults", () => {
   })
 
   it("`quietFor` counts the time since the last fault or crash", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.partition(["n1"], { at: "1 second", for: "2 seconds" }))
         yield* sim.advance("900 millis")
@@ -77,7 +77,7 @@ describe("faults", () => {
   })
 
   it("an invalid fault is refused", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         const refused = (fault: unknown) =>
           Effect.map(Effect.flip(sim.inject(fault as Fault.Fault)), (error) => error.reason._tag)
@@ -98,7 +98,7 @@ describe("faults", () => {
 
 describe("link faults", () => {
   it("a link fault changes all links of the nodes in its group, including links within the group", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         const dropped = (names: ReadonlyArray<string>) =>
@@ -128,7 +128,7 @@ describe("link faults", () => {
 describe("faults and connections", () => {
   /** Opens a connection to a node, injects a fault, and reports its effects on the traffic to the node. */
   const effectsOf = (fault: Fault.Fault) =>
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         const { address } = sim.nodes[0]!
         const client = yield* sim.network.open({ address: Address.fromStringUnsafe("10.9.9.9:1") })
@@ -156,7 +156,7 @@ describe("faults and connections", () => {
 
 describe("slow processors", () => {
   it("a slow processor delays responses but keeps their order", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         const done: Array<number> = []
@@ -181,7 +181,7 @@ describe("slow processors", () => {
 
 describe("nodes that join", () => {
   it("a node that a fault has added leaves the cluster when the fault ends", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([
           Fault.join("guest", { at: "1 second", for: "5 seconds" }),
@@ -199,7 +199,7 @@ describe("nodes that join", () => {
 
 describe("nodes behind a NAT", () => {
   it("a node behind a NAT is reachable at its advertised address only if the NAT allows it", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         const refused = () => sim.network.totals().datagramsDropped.Nat
@@ -219,7 +219,7 @@ describe("nodes behind a NAT", () => {
 
 describe("lookup faults", () => {
   it("a lookup fault prevents nodes from joining through a host name", () => {
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 3,
       start: false,
       hosts: { "gossip.local": ["n0"] },
@@ -237,7 +237,7 @@ describe("lookup faults", () => {
 
 describe("crashes", () => {
   it("a crash can restart a node at a new address or with a new id", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         const before = sim.nodes[1]!
@@ -253,7 +253,7 @@ describe("crashes", () => {
   })
 
   it("the node restarts when the crash fault ends", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         yield* sim.inject(Fault.crash("n1", { for: "20 seconds" }))
@@ -268,7 +268,7 @@ describe("crashes", () => {
   })
 
   it("a crash does not restart a node that was already down", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([Fault.crash("n1"), Fault.crash("n1", { at: "1 second", for: "1 second" })])
         yield* sim.advance("10 seconds")
@@ -277,7 +277,7 @@ describe("crashes", () => {
   })
 
   it("the data on the disk survives, unless `disk` is `lost`", () => {
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         const write = sim.on("n0", KeyValueStore.KeyValueStore.use((store) => store.set("key", "value")))
         const read = sim.on("n0", KeyValueStore.KeyValueStore.use((store) => store.get("key")))
@@ -301,7 +301,7 @@ describe("crashes", () => {
         return { beats: () => beats }
       })
     )
-    Simulation.runUnsafe({ nodes: 1, layer }, (sim) =>
+    Simulation.runSync({ nodes: 1, layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("3500 millis")
         assert.strictEqual(beats, 3)
@@ -314,7 +314,7 @@ describe("crashes", () => {
 
 describe("paused nodes", () => {
   it("a paused node runs no timer during the pause, and continues afterwards", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         const woken: Array<number> = []
         yield* sim.on(
@@ -330,7 +330,7 @@ describe("paused nodes", () => {
   })
 
   it("a paused node is suspected and declared dead, and refutes this when it resumes", () => {
-    Simulation.runUnsafe({ nodes: 4 }, (sim) =>
+    Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         yield* sim.inject(Fault.pause("n2", { for: "30 seconds" }))
@@ -344,7 +344,7 @@ describe("paused nodes", () => {
   })
 
   it("a paused node runs an operation only after the pause", () => {
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.pause("n0", { for: "7 seconds" }))
         yield* sim.on("n0", Effect.void)
@@ -353,7 +353,7 @@ describe("paused nodes", () => {
   })
 
   it("a crash ends the pause of a node", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([
           Fault.pause("n1", { for: "1 minute" }),
@@ -378,7 +378,7 @@ describe("the clocks of nodes", () => {
   ])
 
   it("a jump of the wall clock does not change when timers fire", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.clockJump("n1", "5 minutes", { at: "1 second" }))
         yield* sim.advance("2 seconds")
@@ -393,7 +393,7 @@ describe("the clocks of nodes", () => {
   })
 
   it("the clock of a node can run at twice the normal rate for some time", () => {
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         const [wall, monotonic] = yield* sim.on("n0", times)
         const start = sim.now()
@@ -408,7 +408,7 @@ describe("the clocks of nodes", () => {
   })
 
   it("membership works even if clocks are wrong by an hour", () => {
-    Simulation.runUnsafe({ nodes: 4 }, (sim) =>
+    Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         yield* sim.inject([
@@ -424,7 +424,7 @@ describe("the clocks of nodes", () => {
 
 describe("link faults", () => {
   it("a link fault changes only the given links, and only for its duration", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         const lost: Array<string> = []
         yield* sim.observe((event) => {
@@ -442,7 +442,7 @@ describe("link faults", () => {
   })
 
   it.each([true, false])("a link fault spares the datagrams to its group only with `oneWay` (%s)", (oneWay) => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
         const senders = new Set<Address.Address>()
@@ -457,7 +457,7 @@ describe("link faults", () => {
   })
 
   it("a link fault can change only one direction of a link", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.oneWayPartition(["n0"], ["n1"]))
         const [a, b] = sim.nodes.map(({ address }) => address)
@@ -489,7 +489,7 @@ describe("outages of the store", () => {
       }]
     ] as const
   )("in the mode %s, a write %s", (mode, _, expected) => {
-    Simulation.runUnsafe({ nodes: 2, layer: SimulatedOrders }, (sim) =>
+    Simulation.runSync({ nodes: 2, layer: SimulatedOrders }, (sim) =>
       Effect.gen(function*() {
         const by = mode === "late" ? "3 seconds" : undefined
         yield* sim.inject(Fault.storeOutage({ mode, by, group: ["n0"], for: "2 seconds" }))
@@ -506,7 +506,7 @@ describe("outages of the store", () => {
 
 describe("disk faults", () => {
   it("writes fail while the fault is active", () => {
-    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+    Simulation.runSync({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         const write = sim.on("n0", Effect.exit(KeyValueStore.KeyValueStore.use((store) => store.set("key", "value"))))
         yield* sim.inject(Fault.disk("n0", { for: "5 seconds" }))

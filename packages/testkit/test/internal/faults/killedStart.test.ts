@@ -8,7 +8,7 @@ const slowStartAndStop = Layer.effectDiscard(Effect.gen(function*() {
 }))
 
 it("a deploy does not wait for the finalizers of a process that was killed in its start", () => {
-  Simulation.runUnsafe({ nodes: 1, layer: slowStartAndStop }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1, layer: slowStartAndStop }, (sim) => Effect.gen(function*() {
     // The deploy kills the old process after 30 s, and then starts the new one.
     yield* sim.inject(Fault.kill("n0", { at: "32 seconds" }))
     yield* sim.perform(Operation.rollingDeploy({ names: "same" }))

@@ -5,7 +5,7 @@ import { Effect } from "effect"
 
 /** Injects a crash of the only node, and then connects to the address that the node had. */
 const connectAfter = (crash: Fault.Fault, family: "IPv4" | "IPv6", start: Simulation.StartOptions) =>
-  Simulation.runUnsafe({ nodes: 1, addresses: [family], start: false }, (sim) => Effect.gen(function*() {
+  Simulation.runSync({ nodes: 1, addresses: [family], start: false }, (sim) => Effect.gen(function*() {
     yield* sim.start("n0", start)
     yield* sim.inject(crash)
     const address = Address.fromStringUnsafe(family === "IPv4" ? "10.9.9.9:1" : "[fd09::1]:1")

@@ -9,7 +9,7 @@ const agree = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: 
 
 describe("addresses of nodes", () => {
   it("nodes get addresses from the configured address families", () => {
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 3,
       addresses: (name) => name === "n2" ? ["IPv6"] : ["IPv6", "IPv4"]
     }, (sim) =>
@@ -23,7 +23,7 @@ describe("addresses of nodes", () => {
   })
 
   it("faults still affect a node whose address has changed", () => {
-    Simulation.runUnsafe({ nodes: 3 }, (sim) =>
+    Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         const before = sim.nodes[2]!.address
@@ -61,7 +61,7 @@ describe("addresses of nodes", () => {
   })
 
   it("nodes that join later get their addresses automatically", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         yield* sim.join("guest")
@@ -72,7 +72,7 @@ describe("addresses of nodes", () => {
   })
 
   it("the recorded membership events contain each change once", () => {
-    Simulation.runUnsafe({ nodes: 2 }, (sim) =>
+    Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
         yield* sim.stop("n1")

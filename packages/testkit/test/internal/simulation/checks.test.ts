@@ -15,7 +15,7 @@ const describeExit = (exit: Exit.Exit<unknown, unknown>): string =>
 const outcomeOf = (
   options: Partial<Simulation.RunOptions<never, unknown>>,
   program: Simulation.Program<unknown, unknown> = () => Effect.void
-): string => describeExit(Simulation.run({ nodes: 2, ...options }, program))
+): string => describeExit(Simulation.runSyncExit({ nodes: 2, ...options }, program))
 
 const neverHolds = Invariant.eventually("never holds", { within: "30 seconds" }, () => Effect.fail("it is false"))
 const holdsLater = Invariant.eventually("holds later", { within: "30 seconds" }, () => Effect.void)

@@ -5,7 +5,7 @@ import * as Simulation from "../../../src/Simulation.ts"
 describe("host names of a simulation", () => {
   it("nodes can join through a host name", () => {
     const asked = new Set<string>()
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 3,
       hosts: {
         "gossip.local": ({ node, running }) => {
@@ -19,7 +19,7 @@ describe("host names of a simulation", () => {
   })
 
   it("the addresses of a host name can change during the simulation", () => {
-    Simulation.runUnsafe({
+    Simulation.runSync({
       nodes: 2,
       start: false,
       hosts: { "gossip.local": [] },
@@ -35,7 +35,7 @@ describe("host names of a simulation", () => {
 
   it("a host name that refers to an unknown node is refused", () => {
     const wrong = (hosts: { readonly [name: string]: ReadonlyArray<string> }) =>
-      String(Simulation.run({ nodes: 1, hosts }, () => Effect.void))
+      String(Simulation.runSyncExit({ nodes: 1, hosts }, () => Effect.void))
     assert.include(wrong({ "gossip.local": ["n7"] }), "n7")
     assert.include(wrong({ "10.0.0.1": [] }), "expected a host name without a port")
   })

@@ -1,4 +1,4 @@
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Cause from "effect/Cause"
@@ -21,7 +21,7 @@ const failing = Invariant.always("bad", () => Effect.fail("it is bad"))
 
 describe("runs", () => {
   it("a program that waits forever fails after 20 minutes, not counting the time that it advances", () => {
-    const exit = Simulation.run(
+    const exit = Simulation.runSyncExit(
       { nodes: 1 },
       (sim) => Effect.andThen(sim.advance("30 minutes"), sim.on("n0", Effect.never))
     )
@@ -29,7 +29,9 @@ describe("runs", () => {
   })
 
   it("`atMost` lets a program wait longer", () => {
-    assert.isTrue(Exit.isSuccess(Simulation.run({ nodes: 1, atMost: "1 hour" }, () => Effect.sleep("30 minutes"))))
+    assert.isTrue(
+      Exit.isSuccess(Simulation.runSyncExit({ nodes: 1, atMost: "1 hour" }, () => Effect.sleep("30 minutes")))
+    )
   })
 
   it("a run fails when an observer or an invariant about events throws", () => {
@@ -38,13 +40,13 @@ describe("runs", () => {
         if (event._tag === tag) throw new Error(`saw ${tag}`)
         return undefined
       })
-      const exit = Simulation.run(
+      const exit = Simulation.runSyncExit(
         { nodes: 2, invariants: [throwing], faults: [Fault.pause("n1", { for: 100 })] },
         (sim) => sim.advance("2 seconds")
       )
       assert.include(failureOf(exit), `saw ${tag}`)
     }
-    const exit = Simulation.run({ nodes: 1 }, (sim) =>
+    const exit = Simulation.runSyncExit({ nodes: 1 }, (sim) =>
       Effect.andThen(
         sim.observe((event) => {
           if (event._tag === "NodeCrashed") throw new Error("observed")
@@ -62,7 +64,7 @@ describe("runs", () => {
     const layer = Layer.effectDiscard(
       Effect.suspend(() => ++built > 1 ? failure : Effect.void)
     )
-    const exit = Simulation.run(
+    const exit = Simulation.runSyncExit(
       { nodes: 1, layer, faults: [Fault.crash("n0", { at: "1 second", for: "1 second" })] },
       () => Effect.void
     )
@@ -72,11 +74,13 @@ describe("runs", () => {
   it("a run keeps checking the other invariants if one check hangs", () => {
     const waiting = Invariant.always("waits", () => Effect.never)
     assert.include(
-      failureOf(Simulation.run({ nodes: 1, invariants: [waiting, failing] }, (sim) => sim.advance("5 seconds"))),
+      failureOf(
+        Simulation.runSyncExit({ nodes: 1, invariants: [waiting, failing] }, (sim) => sim.advance("5 seconds"))
+      ),
       "invariant \"bad\" is violated after 0.1 s"
     )
     assert.match(
-      failureOf(Simulation.run({ nodes: 1, invariants: [waiting] }, (sim) => sim.advance("5 seconds"))),
+      failureOf(Simulation.runSyncExit({ nodes: 1, invariants: [waiting] }, (sim) => sim.advance("5 seconds"))),
       /invariant "waits" is violated after 6 s: its check has not finished after 5900 ms/
     )
   })
@@ -84,7 +88,9 @@ describe("runs", () => {
   it("a run checks all invariants at the end of the run, even if the interval between checks is longer than the run", () => {
     const eventually = Invariant.eventually("in the end", { within: "90 seconds" }, () => Effect.fail("it does not"))
     assert.include(
-      failureOf(Simulation.run({ nodes: 1, invariants: [eventually], checkEvery: "1 minute" }, () => Effect.void)),
+      failureOf(
+        Simulation.runSyncExit({ nodes: 1, invariants: [eventually], checkEvery: "1 minute" }, () => Effect.void)
+      ),
       "\"in the end\" is violated"
     )
   })
@@ -94,7 +100,7 @@ describe("runs", () => {
       Effect.asVoid(sim.on("n1", Effect.sleep("300 millis"))).pipe(
         Effect.catch((error) => Effect.fail(error))
       ))
-    const exit = Simulation.run({ nodes: 2, invariants: [asks] }, (sim) =>
+    const exit = Simulation.runSyncExit({ nodes: 2, invariants: [asks] }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("250 millis")
         yield* sim.crash("n1")
@@ -107,7 +113,7 @@ describe("runs", () => {
 
   it("faults at time 0 are active before the nodes start", () => {
     const reading = Layer.effectDiscard(KeyValueStore.KeyValueStore.use((store) => store.get("key")))
-    const exit = Simulation.run(
+    const exit = Simulation.runSyncExit(
       { nodes: 1, layer: reading, faults: [Fault.disk("n0", { reads: 1 })] },
       () => Effect.void
     )
@@ -131,12 +137,12 @@ describe("runs", () => {
       const membership = yield* Membership
       while ((yield* membership.members).length < 2) yield* Effect.sleep("10 millis")
     }))
-    Simulation.runUnsafe({ nodes: 2, layer: waiting, atMost: "1 minute" }, (sim) => sim.advance("1 second"))
+    Simulation.runSync({ nodes: 2, layer: waiting, atMost: "1 minute" }, (sim) => sim.advance("1 second"))
   })
 
   it("a run reports the failure of the program even if a node never stops", () => {
     const endless = Layer.effectDiscard(Effect.addFinalizer(() => Effect.never))
-    const exit = Simulation.run(
+    const exit = Simulation.runSyncExit(
       { nodes: 2, layer: endless, atMost: "10 minutes", faults: [Fault.pause("n1")] },
       (sim) =>
         Effect.gen(function*() {
@@ -151,12 +157,12 @@ describe("runs", () => {
   it("a run refuses invalid options", () => {
     const problemOf = (options: Partial<Simulation.ExploreOptions>) => {
       const result = Simulation.explore({ nodes: 1, ...options })
-      assert(result._tag === "Broken" && result.runs === 0)
+      assert(result._tag === "Failed" && result.runs === 0)
       assert.strictEqual(Simulation.format(result), result.problem)
       return result.problem
     }
     const refused = (options: object) =>
-      failureOf(Simulation.run({ nodes: 2, ...options }, (sim) => sim.advance("1 second")))
+      failureOf(Simulation.runSyncExit({ nodes: 2, ...options }, (sim) => sim.advance("1 second")))
     for (const nodes of [0, -1, NaN, 1.5, [], ["a", "a"], [""]]) assert.match(refused({ nodes }), /^option nodes: /)
     assert.match(refused({ seed: NaN }), /^option seed: /)
     assert.match(refused({ checkEvery: 0 }), /^option checkEvery: /)
@@ -188,7 +194,7 @@ describe("nodes that are starting", () => {
   const slow = Layer.effectDiscard(Effect.sleep("5 seconds"))
 
   it("a node can crash before it is running", () => {
-    Simulation.runUnsafe({ nodes: 1, layer: slow, start: false }, (sim) =>
+    Simulation.runSync({ nodes: 1, layer: slow, start: false }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(Fault.crash("n0", { at: "2 seconds", for: "1 second" }))
         yield* Effect.forkScoped(sim.start("n0"))
@@ -203,7 +209,7 @@ describe("nodes that are starting", () => {
 
   it("a new process waits until the previous process of the node has left the cluster", () => {
     const leaving = Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("3 seconds")))
-    Simulation.runUnsafe({ nodes: 1, layer: leaving }, (sim) =>
+    Simulation.runSync({ nodes: 1, layer: leaving }, (sim) =>
       Effect.gen(function*() {
         yield* Effect.forkScoped(sim.stop("n0"))
         yield* sim.advance("1 second")
@@ -230,7 +236,7 @@ describe("a search", () => {
           return yield* sim.crash("nobody")
         })
     })
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     assert.include(found.problem, "the condition did not hold")
     assert.isAbove(found.faults.length, 0)
   })
@@ -242,7 +248,7 @@ describe("a search", () => {
       seeds: 1,
       program: () => ++runs === 1 ? Effect.fail(new Error("only once")) : Effect.void
     })
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     assert.match(found.problem, /^only once \(a second run/)
     assert.isNotEmpty(found.replay)
   })

@@ -34,14 +34,14 @@ describe("a search", () => {
   const found = Simulation.explore(search)
 
   it("finds a schedule that fails, and removes unnecessary faults", () => {
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     assert.include(found.problem, "n1 or n2 runs")
     assert.isAbove(found.found.length, 2)
     assert.sameMembers(found.faults.map((fault) => `${fault._tag} ${nodesOf(fault)}`), ["Crash n1", "Crash n2"])
   })
 
   it("prints the problem, the faults and a replay token", () => {
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     const text = Simulation.format(found)
     assert.match(text, /^invariant "n1 or n2 runs" is violated after [\d.]+ s: both are down\n/)
     assert.include(text, `in run ${found.runs}, with seed ${found.seed}`)
@@ -53,7 +53,7 @@ describe("a search", () => {
   })
 
   it("records the run until the failure", () => {
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     const tags = new Set(found.timeline.events.map((event) => event._tag))
     for (
       const tag of ["NodeStarted", "FaultBegan", "NodeCrashed", "MemberChanged", "DatagramSent", "Violated"] as const
@@ -65,7 +65,7 @@ describe("a search", () => {
 
   it("a second search finds the same schedule", () => {
     const again = Simulation.explore(search)
-    assert(found._tag === "Broken" && again._tag === "Broken")
+    assert(found._tag === "Failed" && again._tag === "Failed")
     assert.strictEqual(again.replay, found.replay)
     assert.strictEqual(again.shrinkRuns, found.shrinkRuns)
   })
@@ -74,7 +74,7 @@ describe("a search", () => {
     const tried: Array<Simulation.Attempt> = []
     const held = Simulation.explore({ ...search, seeds: ["a", "b"], invariants: [], onRun: (run) => tried.push(run) })
     assert.deepStrictEqual(held, {
-      _tag: "Held",
+      _tag: "Passed",
       runs: 2,
       faults: tried.reduce((sum, { faults }) => sum + faults.length, 0)
     })
@@ -89,7 +89,7 @@ describe("a search", () => {
       faults: Arbitrary.Constant([Fault.crash("n1", { at: "1 second" })]),
       invariants: [Invariant.always("n0 runs", (sim) => sim.running()[0] === "n0" ? Effect.void : Effect.fail("no"))]
     })
-    assert.deepStrictEqual(held, { _tag: "Held", runs: 3, faults: 3 })
+    assert.deepStrictEqual(held, { _tag: "Passed", runs: 3, faults: 3 })
   })
 
   it("finds a program that fails, and reports a schedule that causes the reported failure", () => {
@@ -104,7 +104,7 @@ describe("a search", () => {
           if (up < 3) return yield* Effect.fail(new TypeError("more are down"))
         })
     })
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     assert.strictEqual(found.problem, found.faults.length === 1 ? "one is down" : "more are down")
   })
 
@@ -114,7 +114,7 @@ describe("a search", () => {
       settle: "1 second",
       invariants: [Invariant.always("never", () => Effect.fail("it is not"))]
     })
-    assert(found._tag === "Broken")
+    assert(found._tag === "Failed")
     assert.deepStrictEqual(found.faults, [])
     assert.include(Simulation.format(found), "it needs no faults")
   })
@@ -137,7 +137,7 @@ describe("a replay", () => {
     const seen: Array<string> = []
     const program = (sim: Simulation.Simulation) =>
       Effect.andThen(hash(sim), Effect.sync(() => seen.push(sim.traceHash())))
-    Simulation.runUnsafe({ nodes: 3, seed: "s", faults, trace: true }, program)
+    Simulation.runSync({ nodes: 3, seed: "s", faults, trace: true }, program)
     Simulation.replay({ nodes: 3 }, Simulation.formatReplay({ seed: "s", faults }), program)
     Simulation.replay({ nodes: 3 }, Simulation.formatReplay({ seed: "t", faults }), program)
     assert.strictEqual(seen[0], seen[1])

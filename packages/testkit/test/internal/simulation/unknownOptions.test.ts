@@ -9,7 +9,7 @@ it.each([
   [/lost: .*Known: .*loss/, { link: { lost: 0.5 } }]
 ])("a run and a search fail on an unknown option: %s", (expected, unknown: object) => {
   const options = { nodes: 1, ...unknown }
-  assert.throws(() => Simulation.runUnsafe(options, () => Effect.void), expected)
+  assert.throws(() => Simulation.runSync(options, () => Effect.void), expected)
   assert.match(Simulation.format(Simulation.explore({ ...options, seeds: 1, maxShrinks: 0 })), expected)
 })
 
@@ -30,7 +30,7 @@ it.effect("`atMost` limits a run under the `TestClock`", () =>
   }))
 
 it("`count` and `lifeOf` refuse an unknown node", () =>
-  Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+  Simulation.runSync({ nodes: 1 }, (sim) =>
     Effect.sync(() => {
       assert.throws(() => sim.count("node0", Metric.counter("orders")), /is named node0/)
       assert.throws(() => sim.lifeOf("node0"), /is named node0/)

@@ -27,7 +27,7 @@ const usedBy = <A, E>(exit: Exit.Exit<A, E>): string | undefined => {
     : undefined
 }
 
-const run = (use: () => unknown, options?: VirtualTime.RunOptions) => VirtualTime.run(Effect.sync(use), options)
+const run = (use: () => unknown, options?: VirtualTime.RunOptions) => VirtualTime.runSyncExit(Effect.sync(use), options)
 
 const forbidden: Record<string, () => unknown> = {
   "Date.now": () => Date.now(),
@@ -79,7 +79,7 @@ describe("A run in virtual time fails for", () => {
       "setImmediate"
     ]
   ])("%s", (_, program, api) => {
-    assert.strictEqual(usedBy(VirtualTime.run(program)), api)
+    assert.strictEqual(usedBy(VirtualTime.runSyncExit(program)), api)
   })
 
   it("reading a HashSet whose elements are hashed by identity, because their order is random", () => {
@@ -110,9 +110,9 @@ describe("The error for a forbidden call to a host API", () => {
       }),
       Effect.succeed("done")
     )
-    assert.strictEqual(usedBy(VirtualTime.run(program)), "Math.random")
+    assert.strictEqual(usedBy(VirtualTime.runSyncExit(program)), "Math.random")
     assert.strictEqual(
-      usedBy(VirtualTime.run(Effect.ignoreCause(Effect.promise(async () => 1)))),
+      usedBy(VirtualTime.runSyncExit(Effect.ignoreCause(Effect.promise(async () => 1)))),
       "Promise.prototype.then"
     )
   })
@@ -124,20 +124,20 @@ describe("The error for a forbidden call to a host API", () => {
       yield* Effect.sleep("10500 millis")
       return yield* Effect.promise(() => new Promise(() => {}))
     })
-    assert.strictEqual(usedBy(VirtualTime.run(program)), "Promise.prototype.then")
+    assert.strictEqual(usedBy(VirtualTime.runSyncExit(program)), "Promise.prototype.then")
     assert.strictEqual(seconds, 10)
   })
 
   it("the error names the first forbidden call if there are several", () => {
     const program = Effect.all([Effect.sync(() => Math.random()), Effect.sync(() => Date.now())], { concurrency: 2 })
-    assert.strictEqual(usedBy(VirtualTime.run(program)), "Math.random")
+    assert.strictEqual(usedBy(VirtualTime.runSyncExit(program)), "Math.random")
   })
 
   it("the error is reported only after the finalizers have run", () => {
     const log: Array<string> = []
     const release = Effect.andThen(Effect.sleep("1 second"), Effect.sync(() => log.push("released")))
     assert.strictEqual(
-      usedBy(VirtualTime.run(Effect.ensuring(Effect.sync(() => Math.random()), release))),
+      usedBy(VirtualTime.runSyncExit(Effect.ensuring(Effect.sync(() => Math.random()), release))),
       "Math.random"
     )
     assert.deepStrictEqual(log, ["released"])
@@ -171,7 +171,7 @@ describe("Calls that are allowed in virtual time", () => {
       yield* Effect.sleep("1 second")
       yield* Effect.log("hello").pipe(Effect.withLogSpan("span"), Effect.withSpan("span"))
     }).pipe(Effect.provide(Logger.layer([logger, Logger.defaultLogger])))
-    assert.isTrue(Exit.isSuccess(VirtualTime.run(program)))
+    assert.isTrue(Exit.isSuccess(VirtualTime.runSyncExit(program)))
     assert.deepStrictEqual(lines, ["2026-01-01T00:00:01.000Z hello"])
   })
 
@@ -182,11 +182,11 @@ describe("Calls that are allowed in virtual time", () => {
       Effect.withSpan("outer"),
       Effect.orDie
     )
-    const [inner, outer] = VirtualTime.runUnsafe(ids, { seed: 1 })
+    const [inner, outer] = VirtualTime.runSync(ids, { seed: 1 })
     assert.match(inner, /^[0-9a-f]{32} [0-9a-f]{16}$/)
     assert.isTrue(inner.startsWith(outer))
-    assert.deepStrictEqual(VirtualTime.runUnsafe(ids, { seed: 1 }), [inner, outer])
-    assert.notStrictEqual(VirtualTime.runUnsafe(ids, { seed: 2 })[0], inner)
+    assert.deepStrictEqual(VirtualTime.runSync(ids, { seed: 1 }), [inner, outer])
+    assert.notStrictEqual(VirtualTime.runSync(ids, { seed: 2 })[0], inner)
   })
 
   it("Effect.runSync is allowed", () => {
@@ -225,7 +225,7 @@ describe("Calls that are allowed in virtual time", () => {
       assert.isTrue(HashSet.has(keys, new User({ id: 1 })))
       return Array.from(keys, (key) => key.describe())
     })
-    assert.deepStrictEqual(VirtualTime.runUnsafe(program, { seed: 1 }), VirtualTime.runUnsafe(program, { seed: 2 }))
+    assert.deepStrictEqual(VirtualTime.runSync(program, { seed: 1 }), VirtualTime.runSync(program, { seed: 2 }))
   })
 
   it.each([1, 40])("a failure with a failing finalizer, %i traced functions deep", (depth) => {
@@ -236,7 +236,7 @@ describe("Calls that are allowed in virtual time", () => {
       nested(depth, Effect.fail("declined")),
       nested(depth, Effect.die("broken"))
     )
-    const exit = VirtualTime.runUnsafe(Effect.exit(program))
+    const exit = VirtualTime.runSync(Effect.exit(program))
     assert.strictEqual(Exit.isFailure(exit) && exit.cause.reasons.length, 2)
   })
 
@@ -275,8 +275,11 @@ describe("Host APIs", () => {
   })
 
   it("host APIs stay blocked after a nested run has ended, until the outer run ends", () => {
-    const inner = Effect.sync(() => VirtualTime.runUnsafe(Random.next))
-    assert.strictEqual(usedBy(VirtualTime.run(Effect.andThen(inner, Effect.sync(() => Math.random())))), "Math.random")
+    const inner = Effect.sync(() => VirtualTime.runSync(Random.next))
+    assert.strictEqual(
+      usedBy(VirtualTime.runSyncExit(Effect.andThen(inner, Effect.sync(() => Math.random())))),
+      "Math.random"
+    )
   })
 
   it("the options of the innermost run decide whether host APIs are allowed", () => {

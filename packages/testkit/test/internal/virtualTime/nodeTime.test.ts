@@ -14,7 +14,7 @@ const withNode = <A>(
     run: (effect: Effect.Effect<void>) => void
   ) => Effect.Effect<A, never, VirtualTime.VirtualTime>
 ): A =>
-  VirtualTime.runUnsafe(Effect.scoped(Effect.gen(function*() {
+  VirtualTime.runSync(Effect.scoped(Effect.gen(function*() {
     const clock = yield* Clock.Clock
     const time = new NodeTime(yield* Timing.make, clock, yield* Scheduler.Scheduler)
     const context = (yield* Effect.context<never>()).pipe(

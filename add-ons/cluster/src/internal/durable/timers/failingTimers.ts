@@ -2,7 +2,7 @@
  * Tracks the timers that keep failing. Computes the pause before their next attempt, and reports the problem
  * `TimersFail` in the status of the node.
  */
-import type { Status } from "@effect-gossip/core/node/Status"
+import type { Status } from "@effect-gossip/core/Status"
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -9,9 +9,9 @@
  * recovery would free the locks at the first error or timeout. After one failed attempt to connect, it would also wait
  * for a third of `shardLockExpiration`.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import { Readiness } from "@effect-gossip/core/node/Readiness"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Membership } from "@effect-gossip/core/Membership"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { Status } from "@effect-gossip/core/Status"
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Clock from "effect/Clock"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"

@@ -9,7 +9,7 @@
  *                <-   whether the Ping has succeeded
  * ```
  */
-import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Rpc from "effect/rpc/Rpc"

@@ -1,5 +1,5 @@
 /** Lists the other runners: the members that hold a lease on a machine id, even if gossip says that they are dead. */
-import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
+import { type Member, Membership } from "@effect-gossip/core/Membership"
 import { Lease } from "@effect-gossip/lease/Lease"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

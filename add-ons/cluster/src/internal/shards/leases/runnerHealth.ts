@@ -2,7 +2,7 @@
  * Shares the results of Effect's health check between all nodes, in a replicated map. For example, a runner that takes
  * calls on a separate port fails the check if that port is blocked, although gossip still reaches its node.
  */
-import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
 import * as Effect from "effect/Effect"

@@ -5,7 +5,7 @@
  * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
  * shards at the same time, and find each other by these labels (see `shardCount.ts`).
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import { Lease } from "@effect-gossip/lease/Lease"
 import type { Runner } from "effect/cluster/Runner"
 import * as Effect from "effect/Effect"

@@ -148,7 +148,7 @@ describe("a call", () => {
       name === "n0"
         ? ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 1, assignedShardGroups: [] } })
         : ClusterTest.layer(boxes({ work: () => work }), oneShard)
-    Simulation.runUnsafe({ nodes: runners + 1, layer }, (sim) =>
+    Simulation.runSync({ nodes: runners + 1, layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("8 seconds")
         yield* sim.on("n0", call("a", "add", "x"))

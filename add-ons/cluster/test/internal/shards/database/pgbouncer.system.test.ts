@@ -1,6 +1,6 @@
 /** Runners behind a real PgBouncer. */
-import { Readiness } from "@effect-gossip/core/node/Readiness"
-import { Status } from "@effect-gossip/core/node/Status"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { Status } from "@effect-gossip/core/Status"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, Logger, Redacted, References, type Scope } from "effect"

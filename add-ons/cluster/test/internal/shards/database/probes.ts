@@ -1,6 +1,6 @@
 /** Runners on PostgreSQL in this process, and entities that record their owners. */
 import { Gossip, Swim } from "@effect-gossip/core"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import { Lease, SqlLeaseStore } from "@effect-gossip/lease"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as PgClient from "@effect/sql-pg/PgClient"

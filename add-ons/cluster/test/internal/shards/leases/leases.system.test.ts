@@ -132,7 +132,7 @@ it.simulation("a call runs again after a reset of its connection", options, (sim
 it("a call waits while its link is missing, and the caller logs the link", () => {
   let log = ""
   const parts = Logger.layer([Logger.make(({ message }) => log += String(message))])
-  Simulation.runUnsafe({ ...options, nodes: 3, parts }, (sim) =>
+  Simulation.runSync({ ...options, nodes: 3, parts }, (sim) =>
     Effect.gen(function*() {
       const { host, other, starts } = yield* started(sim)
       yield* sim.inject(Fault.missingLink(other, host, { for: "15 seconds" }))
