@@ -39,14 +39,15 @@ describe.each<[string, Schema.Codec<unknown, unknown>, unknown, string]>([
   const layer = Layer.mergeAll(Values.layer, Online.layer, Role.layer, Events.layer)
   type Services = Layer.Success<typeof layer> | LocalNode | Membership | Scope.Scope
 
-  const onNode = (test: () => Generator<Effect.Effect<unknown, unknown, Services>, void>, allowDefects = false) => () =>
-    Simulation.runUnsafe({ nodes: 1, seed: 1, layer, allowDefects }, (sim) => sim.on("n0", Effect.gen(test)))
+  const onNode =
+    (test: () => Generator<Effect.Effect<unknown, { readonly _tag: string }, Services>, void>, allowDefects = false) =>
+    () => Simulation.runUnsafe({ nodes: 1, seed: 1, layer, allowDefects }, (sim) => sim.on("n0", Effect.gen(test)))
 
   const assertFails = <A, R>(
     effect: Effect.Effect<A, { readonly message: string; readonly reason: { readonly _tag: string } }, R>,
     tag: string
   ) =>
-    Effect.map(Effect.flip(effect), ({ message, reason }) => {
+    Effect.map(Effect.orDie(Effect.flip(Effect.asVoid(effect))), ({ message, reason }) => {
       assert.strictEqual(reason._tag, tag)
       assert.include(message, problem)
     })
