@@ -41,7 +41,7 @@ describe.each<[string, Schema.Codec<unknown, unknown>, unknown, string]>([
 
   const onNode =
     (test: () => Generator<Effect.Effect<unknown, { readonly _tag: string }, Services>, void>, allowDefects = false) =>
-    () => Simulation.runUnsafe({ nodes: 1, seed: 1, layer, allowDefects }, (sim) => sim.on("n0", Effect.gen(test)))
+    () => Simulation.runSync({ nodes: 1, seed: 1, layer, allowDefects }, (sim) => sim.on("n0", Effect.gen(test)))
 
   const assertFails = <A, R>(
     effect: Effect.Effect<A, { readonly message: string; readonly reason: { readonly _tag: string } }, R>,
