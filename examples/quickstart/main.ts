@@ -14,7 +14,7 @@ const program = Effect.gen(function*() {
 
   const tellWhoIsAlive = Effect.gen(function*() {
     const members = yield* membership.members
-    const names = members.filter(Membership.isLive).map((member) => member.id)
+    const names = members.map((member) => member.id)
     yield* news.publish(`I can see ${names.sort().join(", ")}`)
   })
   yield* Effect.repeat(tellWhoIsAlive, Schedule.spaced("2 seconds"))

@@ -1,5 +1,5 @@
 /** A partition splits five simulated nodes. Both sides write to a map, and anti-entropy merges the copies later. */
-import { Membership, ReplicatedMap, Replication } from "@effect-gossip/core"
+import { ReplicatedMap, Replication } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import { Effect, Option, Schema } from "effect"
 
@@ -17,7 +17,7 @@ Simulation.runSync({ nodes, seed: 1, layer: Menu.layer }, (sim) =>
 
     const show = Effect.fn(function*(title: string) {
       const views = yield* Effect.forEach(nodes, sim.members)
-      const live = views.map((members) => members.filter(Membership.isLive).map(({ id }) => id).sort().join(""))
+      const live = views.map((members) => members.map(({ id }) => id).sort().join(""))
       console.log(`\n${Math.round(sim.now() / 1000)} s: ${title}\n${row("  node", nodes)}\n${row("  sees", live)}`)
       for (const key of keys) console.log(row(`  ${key}`, yield* read(key)))
     })

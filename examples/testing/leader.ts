@@ -37,9 +37,8 @@ const isMajority = (count: number, { nodes }: Options): boolean => count > nodes
 
 /** Returns the live member with the lowest name, if the live members are a majority. */
 const candidate = (members: ReadonlyArray<Member>, options: Options): Member | undefined => {
-  const live = members.filter(isLive)
-  if (!isMajority(live.length, options)) return undefined
-  return live.toSorted((a, b) => a.id < b.id ? -1 : 1)[0]
+  if (!isMajority(members.length, options)) return undefined
+  return members.toSorted((a, b) => a.id < b.id ? -1 : 1)[0]
 }
 
 // -----------------------------------------------------------------------------
@@ -106,10 +105,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
     Effect.gen(function*() {
       const membership = yield* Membership
       const ballot = yield* Ballot
-      const ballotOf = (member: Member | undefined) => {
-        const told = member === undefined ? Option.none() : ballot.of(member)
-        return told._tag === "Some" ? told.value : undefined
-      }
+      const ballotOf = (member: Member | undefined) => member && Option.getOrUndefined(ballot.of(member))
 
       // A restarted process does not know what it promised before the restart. So it does not vote until all such
       // promises have expired.
@@ -136,7 +132,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
 
       return {
         leads: Effect.gen(function*() {
-          const members = yield* membership.members
+          const members = yield* membership.knownMembers
           const bids = members.flatMap((member) => ballotOf(member)?.vote ?? [])
             .filter(({ by }) => by === process)
             .map(({ at }) => at)

@@ -10,7 +10,7 @@ import * as WebSocketTransport from "./WebSocketTransport.ts"
 
 const printMembers = Membership.Membership.use(({ members }) =>
   Stream.fromEffectSchedule(members, Schedule.spaced("200 millis")).pipe(
-    Stream.map((all) => all.filter(Membership.isLive).map((member) => member.address)),
+    Stream.map((all) => all.map((member) => member.address)),
     Stream.map((addresses) => `I can see ${addresses.sort().join(", ")}`),
     Stream.changes,
     Stream.runForEach(Console.log)

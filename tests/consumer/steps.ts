@@ -91,6 +91,7 @@ export const checkProject = Effect.fnUntraced(function*(project: string) {
   )
 
   yield* step("found no hidden member in the typings", Typings.checkHiddenMembers(installed))
+  yield* step("found the comment of each module in its typings", Typings.checkModuleComments(installed))
 
   const compilerOptions = { module: "nodenext", strict: true, noEmit: true, skipLibCheck: false }
   yield* write(project, "tsconfig.json", JSON.stringify({ compilerOptions }))

@@ -12,6 +12,8 @@ import { root, run } from "../support/processes.ts"
 
 const read = (folder: string, file: string) => Fs.readFileSync(Path.join(folder, file), "utf8")
 
+const typingsOf = (source: string) => source.replace("/src/", "/dist/").replace(/\.ts$/, ".d.ts")
+
 /** Matches the tag, the rest of its comment, and the name of the member or the export after that comment. */
 const hiddenName = /@internal\b[^]*?\*\/\s*(?:readonly |export \w+ |interface |type |const |class )?(\w*)/g
 
@@ -25,7 +27,7 @@ const hiddenName = /@internal\b[^]*?\*\/\s*(?:readonly |export \w+ |interface |t
 export const checkHiddenMembers = (installed: string) =>
   Effect.sync(() => {
     const hidden = Fs.globSync("*/src/**/*.ts", { cwd: installed }).flatMap((source) => {
-      const typings = source.replace("/src/", "/dist/").replace(/\.ts$/, ".d.ts")
+      const typings = typingsOf(source)
       return Array.from(read(installed, source).matchAll(hiddenName), ([, name]) => ({ typings, name }))
     })
     Assert.ok(hidden.length > 0, `Found no tag @internal in ${installed}`)
@@ -37,6 +39,19 @@ export const checkHiddenMembers = (installed: string) =>
       return new RegExp(`^\\s*(${declaration})?${name}\\b`, "m").test(text)
     })
     Assert.deepEqual(visible, [], "The typings contain members with the tag @internal")
+  })
+
+/**
+ * Fails if the typings of a public module lack the comment of that module. The compiler drops this comment together with
+ * an unused first import, unless an empty line separates the two.
+ */
+export const checkModuleComments = (installed: string) =>
+  Effect.sync(() => {
+    const modules = Fs.globSync("*/src/**/*.ts", { cwd: installed }).filter((source) => /\/[A-Z]\w*\.ts$/.test(source))
+    Assert.ok(modules.length > 0, `Found no public module in ${installed}`)
+    const firstComment = (file: string) => read(installed, file).split("*/")[0]
+    const lacking = modules.filter((source) => firstComment(source) !== firstComment(typingsOf(source)))
+    Assert.deepEqual(lacking, [], "Add an empty line after the first comment of these modules")
   })
 
 /**

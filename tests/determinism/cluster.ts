@@ -90,7 +90,7 @@ export const traceHash = (seed: number): string =>
       yield* sim.stop(leaver)
       yield* sim.advance("3 seconds")
       for (const name of sim.running()) {
-        const members = yield* sim.members(name)
+        const members = yield* sim.knownMembers(name)
         yield* sim.note(members.map(({ id, incarnation, status }) => `${id} ${status} ${incarnation}`).join())
         const settings = yield* sim.on(name, Settings.use((settings) => settings.entries))
         const visits = yield* sim.on(name, Visits.use((visits) => visits.value))

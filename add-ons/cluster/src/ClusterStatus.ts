@@ -4,6 +4,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import type { GossipError, PermanentFailure } from "@effect-gossip/core/Gossip"
 import { Status as MemberStatus } from "@effect-gossip/core/Membership"
 import * as Context from "effect/Context"
@@ -35,7 +36,7 @@ export const Runner = Schema.Struct({
  * @category models
  * @since 0.1.0
  */
-export type Runner = typeof Runner.Type
+export interface Runner extends Schema.Schema.Type<typeof Runner> {}
 
 // -----------------------------------------------------------------------------
 // service

@@ -43,6 +43,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import { Membership } from "@effect-gossip/core/Membership"
 import type { OpenError } from "@effect-gossip/core/Replication"
 import * as Lease from "@effect-gossip/lease/Lease"

@@ -40,6 +40,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import type { GossipError, PermanentFailure } from "@effect-gossip/core/Gossip"
 import type { LocalNode } from "@effect-gossip/core/LocalNode"
 import type { PresenceLists } from "@effect-gossip/core/Presence"

@@ -9,6 +9,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import type { EndpointTaken, MemberRpcError } from "@effect-gossip/core/MemberRpc"

@@ -19,6 +19,7 @@
  *
  * @since 0.1.0
  */
+
 import { MemoryTransport } from "@effect-gossip/core"
 import { describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"

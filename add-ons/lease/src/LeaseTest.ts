@@ -15,6 +15,7 @@
  *
  * @since 0.1.0
  */
+
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import * as SimulatedStore from "@effect-gossip/testkit/SimulatedStore"
 import * as Simulation from "@effect-gossip/testkit/Simulation"

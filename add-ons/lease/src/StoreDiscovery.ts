@@ -17,6 +17,7 @@
  *
  * @since 0.1.0
  */
+
 import { layerPart, makeWarn, markAsUsed, withinAtStop } from "@effect-gossip/core/AddOn"
 import { Address } from "@effect-gossip/core/Address"
 import { Discovery, type Registration, type Self } from "@effect-gossip/core/Discovery"

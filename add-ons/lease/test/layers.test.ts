@@ -3,7 +3,6 @@ import { Lease, LeaseStore } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import * as ConfigProvider from "effect/ConfigProvider"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -36,9 +35,7 @@ describe("Lease.layer", () => {
       sim.on(
         "n0",
         Effect.gen(function*() {
-          for (const other of [Lease.layer(), Lease.layerConfig()]) {
-            assert.strictEqual(yield* Effect.provide(Lease.Lease, other), yield* Lease.Lease)
-          }
+          assert.strictEqual(yield* Effect.provide(Lease.Lease, Lease.layer()), yield* Lease.Lease)
         })
       )))
 
@@ -55,18 +52,6 @@ describe("Lease.layer", () => {
           yield* Effect.provide(job, Lease.layer())
         })
       )))
-
-  it("reads its options from Config", () =>
-    onNode(Effect.gen(function*() {
-      const read = (duration: string) =>
-        Effect.provide(
-          Lease.Lease,
-          Layer.provide(Lease.layerConfig(), ConfigProvider.layer(ConfigProvider.fromUnknown({ duration })))
-        )
-      assert.strictEqual(yield* read("3 seconds"), yield* Lease.Lease)
-      assert.include((yield* Effect.flip(read("5 seconds"))).message, "provide one Lease layer")
-      assert.propertyVal(yield* Effect.flip(read("soon")), "_tag", "ConfigError")
-    })))
 
   it("fails beside a layer with other options or another store", () => {
     for (const other of [layer(5000), Layer.provide(Lease.layer(), LeaseStore.layerMemory)]) {

@@ -21,6 +21,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 export * from "./GossipError.ts"
 export type * from "./GossipNode.ts"
 export * from "./Join.ts"

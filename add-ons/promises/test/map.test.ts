@@ -20,9 +20,12 @@ describe("a map", () => {
     const entries = reader.entries()
     writer.set("y", 3)
     writer.set("x", 4)
+    const before = reader.has("x")
     writer.delete("x")
+    const after = reader.has("x")
 
     expect(await Promise.all([first, entries, reader.keys()])).toEqual([1, new Map([["x", 2]]), ["y"]])
+    expect(await Promise.all([before, after])).toEqual([true, false])
   })
 
   it("reads the earlier value after a write that fails", async () => {

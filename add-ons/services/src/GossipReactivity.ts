@@ -19,6 +19,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/Broadcast"
 import type { LocalNode } from "@effect-gossip/core/LocalNode"
 import type { Membership } from "@effect-gossip/core/Membership"

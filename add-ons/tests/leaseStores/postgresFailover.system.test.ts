@@ -41,7 +41,7 @@ const start = Effect.gen(function*() {
       Effect.retry(Context.get(services, Lease.Lease).withLease("outbox", run), Schedule.spaced(100))
     )
     return {
-      members: Context.get(services, Membership).members,
+      members: Context.get(services, Membership).knownMembers,
       fillPool: Effect.replicateEffect(Effect.ignore(sql`SELECT pg_sleep(0.3)::text`), 10, { concurrency: 10 })
     }
   })

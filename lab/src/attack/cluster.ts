@@ -101,7 +101,7 @@ export class Cluster {
 
   /** Returns the state of a member as the member itself sees it. */
   self(name: string) {
-    return Effect.map(this.sim.members(name), (members) => members.find(({ id }) => id === name)!)
+    return Effect.map(this.sim.knownMembers(name), (members) => members.find(({ id }) => id === name)!)
   }
 
   versionOf(key: string, name = writer): ReplicatedMap.Version {
@@ -158,7 +158,7 @@ export class Cluster {
       const changed = events.slice(this.#readEvents.get(seenBy)).flatMap((each) => "member" in each ? each.member : [])
       this.#readEvents.set(seenBy, events.length)
       if (!this.#crashed.has(seenBy)) this.viewChanges += changed.filter(({ id }) => !this.#crashed.has(id)).length
-      for (const member of [...changed, ...yield* this.sim.members(seenBy)]) {
+      for (const member of [...changed, ...yield* this.sim.knownMembers(seenBy)]) {
         if (this.#isFalse(member)) found.push({ ...member, seenBy })
       }
     }

@@ -32,7 +32,7 @@ export const slowStreams: Attack = {
     return {
       rounds: joinMillis / roundMillis,
       strike: () => Effect.void,
-      harm: Effect.map(sim.members(victim), ({ length }) => Number(sim.now() >= dueAt && length === 1)),
+      harm: Effect.map(sim.knownMembers(victim), ({ length }) => Number(sim.now() >= dueAt && length === 1)),
       effect: () => `a new node stays out for over ${joinMillis / 1000} s`
     }
   })

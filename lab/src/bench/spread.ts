@@ -28,7 +28,7 @@ export const measure = ({ nodes, seed }: { readonly nodes: number; readonly seed
         Effect.gen(function*() {
           const names = sim.running().filter((name) => name !== except)
           let knowing = 0
-          for (const name of names) if (test(yield* sim.members(name))) knowing++
+          for (const name of names) if (test(yield* sim.knownMembers(name))) knowing++
           return knowing / names.length
         })
       const record = Effect.fnUntraced(function*(

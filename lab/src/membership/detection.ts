@@ -218,7 +218,7 @@ export const observe = (trial: Trial): Observation =>
           break
         }
         yield* sim.start(victim)
-        const members = yield* sim.members(victim)
+        const members = yield* sim.knownMembers(victim)
         truth.up(victim, members.find(({ id }) => id === victim)!.incarnation)
         downMillis += sim.now() - crashedAt
         yield* until(() => watchers.every((name) => truth.knows(name, victim)))

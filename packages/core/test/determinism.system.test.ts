@@ -19,7 +19,7 @@ const run = (seed: number) =>
       assert.isTrue(yield* sim.isAgreed)
       const partition = yield* sim.partition(sim.nodes.slice(nodes - separated).map((node) => node.name))
       yield* sim.advance("30 seconds")
-      assert.strictEqual((yield* sim.members("n0")).filter(isLive).length, nodes - separated)
+      assert.strictEqual((yield* sim.knownMembers("n0")).filter(isLive).length, nodes - separated)
       yield* partition.heal
       yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "1 second" })
       return sim.network.traceHash()

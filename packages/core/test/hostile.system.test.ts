@@ -117,7 +117,7 @@ describe("a node under hostile input", () => {
         assert.strictEqual(of(GossipMetrics.restarts), 0)
         // the nodes refute the false updates, and see each other as alive again
         const areAlive = Effect.map(
-          Effect.forEach(sim.running(), sim.members),
+          Effect.forEach(sim.running(), sim.knownMembers),
           (views) =>
             views.every((view) =>
               sim.running().every((name) => view.find((member) => member.id === name)?.status === "Alive")

@@ -58,7 +58,10 @@ describe("nodes under TestClock", () => {
           yield* Context.get(context, Readiness.Readiness).await
           nodes.push(Context.get(context, Membership.Membership))
         }
-        const memberCounts = Effect.forEach(nodes, ({ members }) => Effect.map(members, ({ length }) => length))
+        const memberCounts = Effect.forEach(
+          nodes,
+          ({ knownMembers }) => Effect.map(knownMembers, ({ length }) => length)
+        )
 
         // the nodes finish all work that needs no timer
         yield* Effect.repeat(Effect.yieldNow, { times: 1000 })

@@ -11,6 +11,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import { HandshakeLimit } from "@effect-gossip/core/Transport"
 import { constTrue, constVoid } from "effect/Function"
 import type * as Http from "node:http"

@@ -61,7 +61,10 @@ describe("strangers on the gossip port", () => {
             const Node = Gossip.layer({ name, seeds, leaveTimeout: 0 }).pipe(Layer.provide(Swim.layer()))
             const node = yield* start(Layer.provideMerge(Node, Network))
             const sees = (size: number) =>
-              Effect.retry(Effect.filterOrFail(node.membership.members, ({ length }) => length === size), retryPolicy)
+              Effect.retry(
+                Effect.filterOrFail(node.membership.knownMembers, ({ length }) => length === size),
+                retryPolicy
+              )
             return { ...Context.get(node.context, Transport), sees }
           })
           const a = yield* open("a")

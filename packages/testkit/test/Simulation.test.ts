@@ -87,7 +87,7 @@ describe("Simulation", () => {
     }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
-        const members = yield* sim.members("y")
+        const members = yield* sim.knownMembers("y")
         assert.deepStrictEqual(
           members.map((
             member
@@ -127,7 +127,7 @@ describe("Simulation", () => {
         yield* agree(sim)
         yield* sim.stop("n2")
         yield* sim.advance("1 second")
-        const statuses = (yield* sim.members("n0")).map((member) => `${member.id} ${member.status}`)
+        const statuses = (yield* sim.knownMembers("n0")).map((member) => `${member.id} ${member.status}`)
         assert.sameMembers(statuses, ["n0 Alive", "n1 Alive", "n2 Left"])
         assert.isTrue(yield* sim.isAgreed)
       }))
@@ -187,7 +187,7 @@ describe("Simulation", () => {
         assert.strictEqual(reasonOf(yield* Effect.flip(sim.crash("nobody"))), "UnknownNode")
         assert.strictEqual(reasonOf(yield* Effect.flip(sim.start("n0"))), "AlreadyRunning")
         yield* sim.crash("n0")
-        assert.strictEqual(reasonOf(yield* Effect.flip(sim.members("n0"))), "NotRunning")
+        assert.strictEqual(reasonOf(yield* Effect.flip(sim.knownMembers("n0"))), "NotRunning")
         const never = sim.until(Effect.succeed(false), { atMost: "1 second" })
         const error = yield* Effect.flip(never)
         assert.strictEqual(reasonOf(error), "NotReached")

@@ -16,6 +16,7 @@
  * @stability unstable
  * @since 0.1.0
  */
+
 import type { Address } from "@effect-gossip/core/Address"
 import { Cipher } from "@effect-gossip/core/Cipher"
 import type {

@@ -39,7 +39,7 @@ describe("on one machine", () => {
       for (const cluster of ["shop", "Shop", "../../shop"]) {
         const node = yield* start(withLeases(Node({ cluster })))
         assert.deepStrictEqual(yield* acquire(node), ["job"])
-        assert.lengthOf(yield* node.membership.members, 1)
+        assert.lengthOf(yield* node.membership.knownMembers, 1)
       }
     }))
 

@@ -81,7 +81,7 @@ export class UnknownMember extends printableError(
   })
 ) {
   override get message() {
-    return `no member has the name ${JSON.stringify(this.id)}: Membership.members lists all names`
+    return `no member has the name ${JSON.stringify(this.id)}: Membership.knownMembers lists all names`
   }
 }
 

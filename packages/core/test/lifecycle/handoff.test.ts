@@ -168,7 +168,7 @@ describe("a leaving node", () => {
         yield* sim.inject(Fault.crash("n0", { at: "1 second" }))
         yield* sim.stop("n0")
         yield* sim.advance("1 minute")
-        assert.strictEqual((yield* sim.members("n1")).find(({ id }) => id === "n0")?.status, "Dead")
+        assert.strictEqual((yield* sim.knownMembers("n1")).find(({ id }) => id === "n0")?.status, "Dead")
         const arrived = yield* sim.on("n1", size)
         assert.isAbove(arrived, 0)
         assert.isBelow(arrived, 60)

@@ -22,7 +22,7 @@ const joinWith = (listed: ReadonlyArray<string>) => {
     Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* sim.advance("50 seconds")
       const missing = yield* sim.on("new", Readiness.Readiness.use((readiness) => readiness.check))
-      return { members: (yield* sim.members("new")).length, isReady: missing.length === 0, lines }
+      return { members: (yield* sim.knownMembers("new")).length, isReady: missing.length === 0, lines }
     })
   )
 }

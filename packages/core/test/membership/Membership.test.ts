@@ -33,7 +33,7 @@ const behaviour = <E>(
 }
 
 const find = (sim: Sim, observer: string, id: string) =>
-  Effect.map(sim.members(observer), (members) => members.find((member) => member.id === id))
+  Effect.map(sim.knownMembers(observer), (members) => members.find((member) => member.id === id))
 
 const statusOf = (sim: Sim, observer: string, id: string) =>
   Effect.map(find(sim, observer, id), (member) => member?.status)
@@ -63,7 +63,7 @@ describe("Membership", () => {
     Effect.gen(function*() {
       const time = yield* agree(sim)
       assert.isAtMost(Duration.toMillis(time), 2000)
-      const members = yield* sim.members("n3")
+      const members = yield* sim.knownMembers("n3")
       assert.sameMembers(members.map((member) => member.id), ["n0", "n1", "n2", "n3", "n4"])
       const self = yield* sim.on("n3", Effect.flatMap(Membership, (membership) => membership.self))
       assert.strictEqual(self.id, "n3")
@@ -83,10 +83,10 @@ describe("Membership", () => {
         yield* sim.advance("1 second")
         yield* sim.start("n2")
         yield* sim.advance("1 minute")
-        assert.strictEqual((yield* sim.members("n2")).length, 1)
+        assert.strictEqual((yield* sim.knownMembers("n2")).length, 1)
         for (let i = 0; i < 2; i++) yield* jump(year)
         yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
-        assert.strictEqual((yield* sim.members("n2")).length, 3)
+        assert.strictEqual((yield* sim.knownMembers("n2")).length, 3)
       })
   )
 
@@ -116,6 +116,24 @@ describe("Membership", () => {
         yield* sim.advance("20 seconds")
         assert.isTrue(yield* everyoneSees(sim, "n2", "Left"))
         assert.deepStrictEqual(summary(events).filter((event) => event.endsWith("n2")), ["Joined n2", "Left n2"])
+      })
+  )
+
+  behaviour(
+    "`members` lists a suspect, but only `knownMembers` lists the dead and the departed",
+    { nodes: 4 },
+    (sim) =>
+      Effect.gen(function*() {
+        const statusesIn = (list: Sim["members"]) =>
+          Effect.map(list("n0"), (members) => members.map(({ id, status }) => `${id} ${status}`))
+        yield* agree(sim)
+        yield* sim.stop("n3")
+        yield* sim.partition(["n2"])
+        const isSuspected = Effect.map(statusesIn(sim.members), (statuses) => statuses.includes("n2 Suspect"))
+        yield* sim.until(isSuspected, { atMost: "10 seconds" })
+        yield* sim.advance("1 minute")
+        assert.sameMembers(yield* statusesIn(sim.members), ["n0 Alive", "n1 Alive"])
+        assert.sameMembers(yield* statusesIn(sim.knownMembers), ["n0 Alive", "n1 Alive", "n2 Dead", "n3 Left"])
       })
   )
 
@@ -180,7 +198,7 @@ describe("Membership", () => {
         yield* agree(sim)
         const cut = yield* sim.partition(["n3", "n4", "n5"])
         yield* sim.advance("1 minute")
-        assert.strictEqual((yield* sim.members("n4")).filter(isLive).length, 3)
+        assert.strictEqual((yield* sim.knownMembers("n4")).filter(isLive).length, 3)
         yield* cut.heal
         yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "500 millis" })
       })
@@ -194,7 +212,7 @@ describe("Membership", () => {
       yield* agree(sim)
       const cut = yield* sim.partition(["n2", "n3"])
       yield* sim.advance(scaled("90 seconds", "3 minutes"))
-      assert.sameMembers((yield* sim.members("n0")).map((member) => member.id), ["n0", "n1"])
+      assert.sameMembers((yield* sim.knownMembers("n0")).map((member) => member.id), ["n0", "n1"])
       yield* cut.heal
       yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "500 millis" })
     }))
@@ -278,7 +296,7 @@ describe("Membership", () => {
     Effect.gen(function*() {
       yield* sim.start("n1")
       yield* sim.advance("2 minutes")
-      assert.strictEqual((yield* sim.members("n1")).length, 1)
+      assert.strictEqual((yield* sim.knownMembers("n1")).length, 1)
       yield* sim.start("n0")
       yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "500 millis" })
     }))
@@ -311,7 +329,7 @@ describe("Membership", () => {
   }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("5 seconds")
-      assert.strictEqual((yield* sim.members("n0")).length, 1)
+      assert.strictEqual((yield* sim.knownMembers("n0")).length, 1)
       const join = sim.on("n0", Effect.flatMap(Membership, (membership) => membership.join([sim.nodes[1]!.address])))
       yield* Effect.forkScoped(join)
       yield* agree(sim)
@@ -337,8 +355,8 @@ describe("Membership", () => {
   }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("10 seconds")
-      assert.sameMembers((yield* sim.members("n0")).map((member) => member.id), ["n0", "n2"])
-      assert.sameMembers((yield* sim.members("n1")).map((member) => member.id), ["n1", "n3"])
+      assert.sameMembers((yield* sim.knownMembers("n0")).map((member) => member.id), ["n0", "n2"])
+      assert.sameMembers((yield* sim.knownMembers("n1")).map((member) => member.id), ["n1", "n3"])
     }))
 
   behaviour("the stream of changes starts with all current members", { nodes: 3 }, (sim) =>

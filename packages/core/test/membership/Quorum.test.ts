@@ -57,7 +57,7 @@ describe("Quorum", () => {
         yield* sim.start("n1")
         yield* sim.advance("2 seconds")
         // the restarted n1 knows n3 only from an update about its death, so it does not list n3
-        assert.deepStrictEqual((yield* sim.members("n1")).map(({ id }) => id).sort(), ["n0", "n1", "n2"])
+        assert.deepStrictEqual((yield* sim.knownMembers("n1")).map(({ id }) => id).sort(), ["n0", "n1", "n2"])
         const told: Array<string> = []
         const changes = yield* sim.on("n1", ClusterBus.Quorum.useSync((quorum) => quorum.changes))
         yield* Effect.forkScoped(

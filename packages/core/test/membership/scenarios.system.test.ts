@@ -117,7 +117,7 @@ describe("dead members that an operator forgets", () => {
           yield* sim.advance("1 minute")
           yield* forget(sim, "n5")
           yield* cut.heal
-          const isForgotten = Effect.map(sim.members("n4"), (members) => !members.some(({ id }) => id === "n5"))
+          const isForgotten = Effect.map(sim.knownMembers("n4"), (members) => !members.some(({ id }) => id === "n5"))
           yield* sim.until(isForgotten, { atMost: "3 minutes", every: "1 second" })
           yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "1 second" })
         })
@@ -154,7 +154,7 @@ describe.each(Object.entries(protocols))("with %s", (_, parts) => {
       Effect.gen(function*() {
         const allSee = (id: string, status: string) =>
           Effect.map(
-            Effect.forEach(["n0", "n1", "n2"], (name) => sim.members(name)),
+            Effect.forEach(["n0", "n1", "n2"], (name) => sim.knownMembers(name)),
             (lists) => lists.every((members) => members.some((member) => member.id === id && member.status === status))
           )
         const wait = { atMost: "3 minutes", every: "1 second" } as const
@@ -183,7 +183,7 @@ describe("a killed process that returns at another address", () => {
           const isAt = (address: string) =>
             Effect.gen(function*() {
               for (const name of sim.running()) {
-                const member = (yield* sim.members(name)).find(({ id }) => id === "n2")
+                const member = (yield* sim.knownMembers(name)).find(({ id }) => id === "n2")
                 if (member?.address !== address || member.status !== "Alive") return false
               }
               return true

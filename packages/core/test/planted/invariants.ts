@@ -106,7 +106,7 @@ const everyView = (
 ): Effect.Effect<void, string> =>
   Effect.gen(function*() {
     for (const name of simulation.running()) {
-      for (const member of yield* Effect.orDie(simulation.members(name))) {
+      for (const member of yield* Effect.orDie(simulation.knownMembers(name))) {
         const wrong = problem(member, name)
         if (wrong !== undefined) return yield* Effect.fail(wrong)
       }

@@ -203,7 +203,7 @@ describe("Presence", () => {
         assert.strictEqual(count, 1)
         yield* sim.advance("2 seconds")
         assert.strictEqual(count, 0)
-        assert.sameMembers((yield* sim.members("n1")).map(({ status }) => status), ["Alive", "Alive"])
+        assert.sameMembers((yield* sim.knownMembers("n1")).map(({ status }) => status), ["Alive", "Alive"])
       }))
   })
 

@@ -250,7 +250,7 @@ describe("calls to members", () => {
   /** Crashes a node, and waits until another node has declared it dead. */
   const crashSeenBy = Effect.fnUntraced(function*(sim: Sim, crashed: string, observer: string) {
     yield* sim.crash(crashed)
-    const isDead = Effect.map(sim.members(observer), (members) => members.some(({ status }) => status === "Dead"))
+    const isDead = Effect.map(sim.knownMembers(observer), (members) => members.some(({ status }) => status === "Dead"))
     yield* sim.until(isDead, { atMost: "20 seconds" })
     yield* sim.advance("1 millis")
   })

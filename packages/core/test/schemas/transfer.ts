@@ -72,9 +72,9 @@ export const transfer = (from: Codec, value: unknown, to: Codec) => {
     yield* see("key", ReplicatedMap.isReadable(entry!) ? entry[0] : unreadable)
     yield* record("crdt", "UnreadableState", Effect.map((yield* reader.Register).value, ([first]) => first))
     yield* record("presence", "UnreadableEntry", Effect.map((yield* reader.Online).get("k"), ([first]) => first?.value))
-    const members = yield* (yield* Membership.Membership).members
-    const role = (yield* reader.Role).of(members.find(({ id }) => id === "writer")!)
-    yield* see("metadata", role._tag === "InvalidMetadata" ? unreadable : Option.getOrThrow(role))
+    const members = yield* (yield* Membership.Membership).knownMembers
+    const role = (yield* reader.Role).decode(members.find(({ id }) => id === "writer")!)
+    yield* record("metadata", "InvalidMetadata", Effect.map(role, Option.getOrThrow))
     const client = (yield* MemberRpc.client(reader.Calls)).to("writer")
     yield* record("reply", "RpcClientDefect", client.Get())
     const failure = Effect.catchTag(client.Fail(), "Failed", (error) => Effect.succeed(error.value))

@@ -174,7 +174,7 @@ export const forgetting = (retention: Duration.Input): Invariant =>
       }),
       Effect.gen(function*() {
         for (const name of simulation.running()) {
-          for (const member of yield* simulation.members(name)) {
+          for (const member of yield* simulation.knownMembers(name)) {
             if (isLive(member)) continue
             const gone = key(member.id, member.incarnation)
             const since = goneSince.get(gone)

@@ -12,7 +12,7 @@
  * storage, so only their metadata shows the conflict, and both can start before gossip has delivered it. The one that
  * became a runner later then resigns.
  */
-import { isLive, Membership } from "@effect-gossip/core/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import { type Condition, Readiness } from "@effect-gossip/core/Readiness"
 import { Status } from "@effect-gossip/core/Status"
 import * as Clock from "effect/Clock"
@@ -78,8 +78,7 @@ export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLea
 
   const membersWithOtherLocks = Effect.map(
     membership.members,
-    (members) =>
-      members.filter((member) => member.id !== self && isLive(member) && infoOf(info, member).hasLeases === !hasLeases)
+    (members) => members.filter((member) => member.id !== self && infoOf(info, member).hasLeases === !hasLeases)
   )
 
   const findConflict = Effect.fnUntraced(function*(labels: Labels): Effect.fn.Return<Conflict | undefined> {

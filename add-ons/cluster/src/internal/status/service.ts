@@ -79,7 +79,7 @@ const make = Effect.gen(function*() {
   const runners = Effect.gen(function*() {
     const hostedShards = yield* readHostedShards
     const addresses = SubscriptionRef.getUnsafe(registered)
-    return (yield* membership.members).flatMap((member): Array<Runner> => {
+    return (yield* membership.knownMembers).flatMap((member): Array<Runner> => {
       const runner = formerRunnerOf(info, member)
       if (runner === undefined || !addresses.some(Equal.equals(runner.address))) return []
       const { shards = [] } = hostedShards.get(member.id) ?? {}

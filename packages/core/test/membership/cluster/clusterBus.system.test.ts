@@ -19,7 +19,7 @@ const parts = ClusterBus.layer({ nodeTimeout })
 const isTo = (sim: Simulation.Simulation, id: string, status: Status) =>
   Effect.gen(function*() {
     for (const observer of sim.running()) {
-      const member = (yield* sim.members(observer)).find((member) => member.id === id)
+      const member = (yield* sim.knownMembers(observer)).find((member) => member.id === id)
       if (member?.status !== status) return false
     }
     return true
@@ -66,13 +66,15 @@ describe("ClusterBus", () => {
           for (let passed = 0; passed < 20_000; passed += 500) {
             yield* sim.advance(500)
             for (const observer of lesser) {
-              for (const { id, status } of yield* sim.members(observer)) {
+              for (const { id, status } of yield* sim.knownMembers(observer)) {
                 assert.notStrictEqual(status, "Dead", `${id} to ${observer} with seed ${seed}`)
               }
             }
           }
           for (const observer of names) {
-            const dead = (yield* sim.members(observer)).filter(({ status }) => status === "Dead").map(({ id }) => id)
+            const dead = (yield* sim.knownMembers(observer)).filter(({ status }) => status === "Dead").map(({ id }) =>
+              id
+            )
             assert.sameMembers(dead, lesser, `to ${observer} with seed ${seed}`)
           }
           for (const cut of cuts) yield* cut.heal
@@ -117,7 +119,7 @@ describe("ClusterBus", () => {
               for (let passed = 0; passed < 5000; passed += 20) {
                 yield* sim.advance(20)
                 for (const observer of sim.running()) {
-                  assert.notInclude((yield* sim.members(observer)).map(({ status }) => status), "Dead")
+                  assert.notInclude((yield* sim.knownMembers(observer)).map(({ status }) => status), "Dead")
                 }
               }
             })

@@ -11,7 +11,7 @@ describe("six processes beside three healthy nodes are killed every 5 s, and res
 
   /** Returns the largest number of killed processes that a healthy node lists as live. */
   const countKilled = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
-    const lists = yield* Effect.forEach(healthy, sim.members)
+    const lists = yield* Effect.forEach(healthy, sim.knownMembers)
     const isKilled = (member: Membership.Member) => Membership.isLive(member) && !healthy.includes(member.id)
     return Math.max(...lists.map((members) => members.filter(isKilled).length))
   })

@@ -16,7 +16,7 @@ describe(`${nodes} nodes in one process`, () => {
         // with 1,000 nodes a suspicion lasts up to 12 s, and probes and gossip need additional time
         yield* sim.until(sim.isAgreed, { atMost: "60 seconds", every: "2 seconds" })
         for (const name of sim.running()) {
-          const members = yield* sim.members(name)
+          const members = yield* sim.knownMembers(name)
           assert.strictEqual(members.length, nodes)
           for (const member of members) assert.strictEqual(member.status === "Dead", crashed.has(member.id))
         }

@@ -10,7 +10,7 @@ export const statuses = (sim: Simulation.Simulation) =>
   Effect.gen(function*() {
     const counts: { [S in Status]: number } = { Alive: 0, Suspect: 0, Dead: 0, Left: 0 }
     for (const name of sim.running()) {
-      for (const member of yield* sim.members(name)) counts[member.status]++
+      for (const member of yield* sim.knownMembers(name)) counts[member.status]++
     }
     return counts
   })

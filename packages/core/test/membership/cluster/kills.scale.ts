@@ -13,7 +13,7 @@ it.each([130, 1000])(
         yield* sim.kill("n7")
         yield* sim.advance("3 seconds")
         for (const observer of sim.running()) {
-          const dead = (yield* sim.members(observer)).filter(({ status }) => status === "Dead")
+          const dead = (yield* sim.knownMembers(observer)).filter(({ status }) => status === "Dead")
           assert.deepStrictEqual(dead.map(({ id }) => id), ["n7"], `at ${observer}`)
         }
       }))

@@ -21,7 +21,7 @@ export const assertDeadAfter = Effect.fnUntraced(
   function*<R>(sim: Sim<R>, millis: number, names: ReadonlyArray<string>) {
     yield* sim.advance(millis)
     for (const observer of sim.running()) {
-      const dead = (yield* sim.members(observer)).filter(({ status }) => status === "Dead")
+      const dead = (yield* sim.knownMembers(observer)).filter(({ status }) => status === "Dead")
       assert.sameMembers(dead.map(({ id }) => id), [...names], `at ${observer}`)
     }
   }

@@ -17,7 +17,7 @@ describe(`a cluster of ${nodes} nodes with 20% loss on every link`, () => {
           // loss alone causes no suspicion, because a failed probe is repeated over TCP
           yield* sim.inject(Fault.pause("n1", { for: "2 minutes" }))
           yield* sim.advance("119 seconds")
-          assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Dead")
+          assert.strictEqual((yield* sim.knownMembers("n0")).find(({ id }) => id === "n1")?.status, "Dead")
           assert.isAbove(sim.network.totals().datagramsDropped.Loss, 0)
           yield* sim.advance("1 second")
           const nobodyIsDead = Effect.map(statuses(sim), (counts) => counts.Dead === 0 && counts.Left === 0)

@@ -14,7 +14,7 @@ const reporters = (sim: Simulation.Simulation) =>
 
 /** Returns the node that an observer lists under the name "worker". */
 const ownerAt = (sim: Simulation.Simulation, observer: string) =>
-  Effect.map(sim.members(observer), (members) => {
+  Effect.map(sim.knownMembers(observer), (members) => {
     const worker = members.find(({ id }) => id === "worker")
     return sim.nodes.find(({ address }) => address === worker?.address)?.name
   })

@@ -18,7 +18,7 @@ describe("a partition of two hours between two halves of a cluster", () => {
             const cut = yield* sim.partition(sim.nodes.slice(nodes / 2).map((node) => node.name))
             yield* sim.advance("2 hours")
             for (const observer of ["n0", last]) {
-              assert.strictEqual((yield* sim.members(observer)).filter(isLive).length, nodes / 2)
+              assert.strictEqual((yield* sim.knownMembers(observer)).filter(isLive).length, nodes / 2)
             }
             yield* cut.heal
             yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "100 millis" })

@@ -58,7 +58,7 @@ it("two clusters stay separate if one reuses an address that the host name of th
       yield* sim.advance("40 seconds")
       yield* sim.start("z", { address: sim.nodes[2]!.address })
       yield* sim.advance("3 minutes")
-      assert.sameMembers((yield* sim.members("a")).filter(isLive).map(({ id }) => id), ["a", "b"])
+      assert.sameMembers((yield* sim.knownMembers("a")).filter(isLive).map(({ id }) => id), ["a", "b"])
     }))
 })
 

@@ -39,7 +39,7 @@ describe("leaving", () => {
           yield* sim.until(sim.isAgreed, { atMost: "10 minutes", every: "1 second" })
           yield* sim.stop("n1")
           yield* sim.advance("30 seconds")
-          const seen = (yield* sim.members("n0")).find((member) => member.id === "n1")
+          const seen = (yield* sim.knownMembers("n0")).find((member) => member.id === "n1")
           assert.strictEqual(seen?.status, "Left")
         }))
     }

@@ -50,7 +50,7 @@ describe("nodes whose only seed is a host name", () => {
       }, (sim) =>
         Effect.gen(function*() {
           yield* sim.advance("30 seconds")
-          for (const { name } of sim.nodes) assert.lengthOf(yield* sim.members(name), 3)
+          for (const { name } of sim.nodes) assert.lengthOf(yield* sim.knownMembers(name), 3)
           yield* sim.until(sim.isAgreed, { atMost: "30 seconds", every: "100 millis" })
         }))
     })
@@ -92,7 +92,7 @@ describe("a partition", () => {
           yield* sim.stop("n0")
           const cut = yield* sim.partition(["n1", "n2"])
           yield* sim.advance("3 minutes")
-          const live = (yield* sim.members("n4")).filter(isLive)
+          const live = (yield* sim.knownMembers("n4")).filter(isLive)
           assert.sameMembers(live.map(({ id }) => id), ["n3", "n4", "n5"])
           yield* cut.heal
           yield* sim.until(sim.isAgreed, { atMost: "1 minute", every: "100 millis" })

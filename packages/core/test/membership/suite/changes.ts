@@ -28,7 +28,7 @@ export const changes = (test: Register): void => {
     Effect.gen(function*() {
       const { watches } = yield* churn(fixture)
       for (const watch of watches) {
-        assertNone(difference(watch, yield* fixture.sim.members(watch.observer)))
+        assertNone(difference(watch, yield* fixture.sim.knownMembers(watch.observer)))
       }
     }))
 

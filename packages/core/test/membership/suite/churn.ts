@@ -24,7 +24,7 @@ export const churn = Effect.fnUntraced(function*(fixture: Fixture) {
     for (const observer of sim.running()) {
       const now = new Map<string, number>()
       const before = views.get(observer)
-      for (const { address, id, incarnation } of yield* sim.members(observer)) {
+      for (const { address, id, incarnation } of yield* sim.knownMembers(observer)) {
         const identity = `${id} at ${address}`
         const former = before?.get(identity) ?? incarnation
         if (incarnation < former) setBack ??= `${observer} saw ${identity} in ${former}, and then in ${incarnation}`

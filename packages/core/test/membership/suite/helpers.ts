@@ -86,7 +86,7 @@ export const contentOf = (member: Member): Uint8Array =>
 
 /** Returns a member as a node sees it. */
 export const find = (sim: Simulation.Simulation, observer: string, id: string) =>
-  Effect.map(sim.members(observer), (members) => members.find((member) => member.id === id))
+  Effect.map(sim.knownMembers(observer), (members) => members.find((member) => member.id === id))
 
 const seenAs = (member: Member | undefined) =>
   member === undefined ? "nothing" : `${member.status} in incarnation ${member.incarnation}`
@@ -115,7 +115,7 @@ export const areAll = (
 ): Check<SimulationError> =>
   Effect.gen(function*() {
     for (const observer of observers) {
-      const members = new Map((yield* sim.members(observer)).map((member) => [member.id, member]))
+      const members = new Map((yield* sim.knownMembers(observer)).map((member) => [member.id, member]))
       for (const id of ids) {
         const member = members.get(id)
         if (observer !== id && member?.status !== status) return `${observer} sees ${id} as ${seenAs(member)}`
@@ -132,7 +132,7 @@ export const agreed = ({ sim }: Fixture): Check<SimulationError> =>
     for (const name of running) selves.set(name, yield* self(sim, name))
     for (const observer of running) {
       const missing = new Set(running)
-      for (const member of yield* sim.members(observer)) {
+      for (const member of yield* sim.knownMembers(observer)) {
         const wanted = selves.get(member.id)
         if (wanted === undefined) {
           if (isLive(member)) return `${observer} sees ${member.id}, which is gone, as ${seenAs(member)}`

@@ -19,7 +19,7 @@ export const joining = (test: Register): void => {
       const { names, sim } = fixture
       yield* agree(fixture)
       for (const name of names) {
-        assert.sameMembers((yield* sim.members(name)).map((member) => member.id), [...names])
+        assert.sameMembers((yield* sim.knownMembers(name)).map((member) => member.id), [...names])
       }
     }))
 
@@ -56,7 +56,7 @@ export const joining = (test: Register): void => {
       const { bounds, names, sim } = fixture
       const stranger = names.at(-1)!
       yield* sim.advance(bounds.joined)
-      assert.deepStrictEqual((yield* sim.members(stranger)).map((member) => member.id), [stranger])
+      assert.deepStrictEqual((yield* sim.knownMembers(stranger)).map((member) => member.id), [stranger])
       assert.isUndefined(yield* find(sim, names[0]!, stranger))
       // one responding seed is enough
       yield* command(fixture, stranger, (membership) => membership.join([nowhere, sim.nodes[1]!.address]))
@@ -96,7 +96,7 @@ export const joining = (test: Register): void => {
         const reason = yield* refused(fixture, stranger, [nowhere])
         assert(reason._tag === "NoSeedAnswered", reason._tag)
         assert.deepStrictEqual(reason.failures.map((failure) => failure.seed), [nowhere])
-        assert.deepStrictEqual((yield* sim.members(stranger)).map((member) => member.id), [stranger])
+        assert.deepStrictEqual((yield* sim.knownMembers(stranger)).map((member) => member.id), [stranger])
         yield* command(fixture, stranger, (membership) => membership.join([sim.nodes[0]!.address]))
         yield* agree(fixture)
       }),

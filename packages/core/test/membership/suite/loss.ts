@@ -20,7 +20,7 @@ export const loss = (test: Register): void => {
         bounds.healed,
         Effect.gen(function*() {
           for (const observer of names) {
-            const members = yield* sim.members(observer)
+            const members = yield* sim.knownMembers(observer)
             if (members.length < names.length) return `${observer} knows ${members.length} of ${names.length}`
             const gone = members.find((member) => member.status === "Dead" || member.status === "Left")
             if (gone !== undefined) return `${observer} sees ${gone.id} as ${gone.status}`

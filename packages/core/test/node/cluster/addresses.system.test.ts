@@ -196,7 +196,7 @@ describe("a node that restarts on the same socket, and advertises another addres
             yield* sim.start("n2")
             yield* sim.advance("1 minute")
             for (const name of ["n0", "n1"]) {
-              const member = (yield* sim.members(name)).find(({ id }) => id === "n2")
+              const member = (yield* sim.knownMembers(name)).find(({ id }) => id === "n2")
               assert.deepStrictEqual([member?.address, member?.status], [outside, "Alive"], name)
             }
           }))

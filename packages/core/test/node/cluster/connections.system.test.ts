@@ -157,7 +157,7 @@ describe("calls over a broken link", () => {
             assert.strictEqual((yield* Effect.flip(put(0))).reason._tag, reason)
             assert.isAtMost(sim.now() - start, 15_000)
           }
-          assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Alive")
+          assert.strictEqual((yield* sim.knownMembers("n0")).find(({ id }) => id === "n1")?.status, "Alive")
           assert.lengthOf(
             seen.warnings.filter((line) => line.startsWith("calls from n0 do not reach the member n1")),
             1

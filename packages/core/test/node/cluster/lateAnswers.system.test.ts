@@ -23,7 +23,7 @@ const observe = (faults: ReadonlyArray<Fault.Fault>, seconds: number, nodes = 12
         for (const name of sim.running()) {
           const { problems } = yield* sim.on(name, Status.use((status) => status.get))
           if (problems.some(({ kind }) => kind === "BlockedUdp")) reporters.add(name)
-          const members = yield* sim.on(name, Membership.use(({ members }) => members))
+          const members = yield* sim.on(name, Membership.use(({ knownMembers }) => knownMembers))
           for (const { id, status } of members) if (status === "Dead") dead.add(id)
         }
       }

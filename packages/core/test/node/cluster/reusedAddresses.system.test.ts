@@ -11,7 +11,7 @@ import * as Schema from "effect/Schema"
 class Routes extends ReplicatedMap.Service<Routes>()("Routes", { key: Schema.String, value: Schema.String }) {}
 
 const names = <R>(sim: Simulation.Simulation<R>, node: string) =>
-  Effect.map(sim.members(node), (members) => members.filter(isLive).map(({ id }) => id).sort().join(" "))
+  Effect.map(sim.knownMembers(node), (members) => members.filter(isLive).map(({ id }) => id).sort().join(" "))
 
 describe("two clusters with the same name", () => {
   for (

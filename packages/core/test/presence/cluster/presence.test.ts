@@ -27,7 +27,7 @@ const watch = Effect.fnUntraced(function*(sim: Sim, name: string) {
 })
 
 const statusOf = (sim: Sim, observer: string, id: string) =>
-  Effect.map(sim.members(observer), (members) => members.find((member) => member.id === id)?.status)
+  Effect.map(sim.knownMembers(observer), (members) => members.find((member) => member.id === id)?.status)
 
 describe("presence", () => {
   it("a crashed node's entries remain while it is suspected, and disappear within a second once it is declared dead", () => {

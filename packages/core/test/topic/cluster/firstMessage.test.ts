@@ -23,7 +23,7 @@ const runJob = Effect.fnUntraced(function*(sim: Simulation.Simulation<News>, pay
   yield* sim.advance(100)
   yield* sim.join("job")
   yield* sim.on("job", News.use((news) => Effect.forEach(payloads, news.publish)))
-  assert.lengthOf(yield* sim.members("job"), 1)
+  assert.lengthOf(yield* sim.knownMembers("job"), 1)
   yield* sim.advance(500)
   yield* sim.kill("job")
   yield* sim.advance("5 seconds")

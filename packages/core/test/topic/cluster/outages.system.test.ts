@@ -94,7 +94,7 @@ describe("after an outage that is longer than the retention, a subscriber gets a
         yield* sim.join("new")
         yield* sim.stop("n0")
         yield* sim.advance("70 seconds")
-        assert.include((yield* sim.members("n3")).map(({ id }) => id), "new")
+        assert.include((yield* sim.knownMembers("n3")).map(({ id }) => id), "new")
         yield* healAndExpectGap(sim, heard)
       })
   )

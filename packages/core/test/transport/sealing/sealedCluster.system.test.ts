@@ -113,7 +113,7 @@ describe("a sealed cluster", () => {
     files["late"] = newKey
     yield* sim.join("late")
     assert.deepStrictEqual(yield* readersOf(sim, "a"), names)
-    assert.lengthOf(yield* sim.members("late"), 1)
+    assert.lengthOf(yield* sim.knownMembers("late"), 1)
     for (const name of ["n0", "late"]) assert.isAbove(drops(sim, name, "UnknownKey"), 0)
   })
 
@@ -121,7 +121,7 @@ describe("a sealed cluster", () => {
     setup.mode = "plain"
     yield* sim.join("late")
     assert.deepStrictEqual(yield* readersOf(sim, "a"), names)
-    assert.lengthOf(yield* sim.members("late"), 1)
+    assert.lengthOf(yield* sim.knownMembers("late"), 1)
     assert.isAbove(drops(sim, "n0", "PlainPeer"), 0)
   })
 

@@ -20,7 +20,7 @@ export const completeness = (options: { readonly within: Duration.Input }): Inva
     Effect.gen(function*() {
       const running = new Set(runningNodes(simulation).map(({ id }) => id))
       for (const name of simulation.running()) {
-        for (const member of yield* simulation.members(name)) {
+        for (const member of yield* simulation.knownMembers(name)) {
           if (isLive(member) && !running.has(member.id)) {
             return yield* Effect.fail(`${name} still sees ${member.id} as ${member.status.toLowerCase()}`)
           }
@@ -37,7 +37,7 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
     Effect.gen(function*() {
       const running = runningNodes(simulation)
       for (const { name } of running) {
-        const members = new Map((yield* simulation.members(name)).map((member) => [member.id, member]))
+        const members = new Map((yield* simulation.knownMembers(name)).map((member) => [member.id, member]))
         for (const { id: other } of running) {
           const member = members.get(other)
           if (member === undefined) return yield* Effect.fail(`${name} does not know ${other}`)
@@ -58,9 +58,9 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
     Effect.gen(function*() {
       if (yield* simulation.isAgreed) return
       for (const name of simulation.running()) {
-        const views = (yield* simulation.members(name)).filter(isLive)
+        const views = (yield* simulation.knownMembers(name)).filter(isLive)
         for (const { id: other, name: node } of runningNodes(simulation)) {
-          const self = (yield* simulation.members(node)).find((member) => member.id === other)
+          const self = (yield* simulation.knownMembers(node)).find((member) => member.id === other)
           const seen = views.find((member) => member.id === other)
           const isElsewhere = seen !== undefined && self !== undefined && seen.address !== self.address
           if (isElsewhere) return yield* Effect.fail(`${name} sees ${other} at ${seen.address}, not at ${self.address}`)
@@ -88,7 +88,7 @@ export const incarnations: Invariant = watching("incarnations never go back", (s
           views.set(name, view)
         }
         const { seen } = view
-        const members = yield* simulation.members(name)
+        const members = yield* simulation.knownMembers(name)
         for (const member of members) {
           const former = seen.get(member.id)
           if (former === member) continue

@@ -14,7 +14,7 @@ it("a crash hits a node that is stopping", () => {
     yield* sim.inject(Fault.crash("n1", { at: "2 seconds" }))
     yield* sim.stop("n1")
     yield* sim.advance("1 minute")
-    assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Dead")
+    assert.strictEqual((yield* sim.knownMembers("n0")).find(({ id }) => id === "n1")?.status, "Dead")
   }))
 })
 

@@ -13,7 +13,7 @@ import { Orders, SimulatedOrders } from "../../orders.ts"
 const formed = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
 const statusOf = (sim: Simulation.Simulation, observer: string, of: string) =>
-  Effect.map(sim.members(observer), (members) => members.find((member) => member.id === of)?.status)
+  Effect.map(sim.knownMembers(observer), (members) => members.find((member) => member.id === of)?.status)
 
 describe("faults", () => {
   it("a fault starts and ends at the given times", () => {

@@ -17,7 +17,7 @@ describe("addresses of nodes", () => {
         yield* agree(sim)
         const [first, , third] = sim.nodes
         assert.deepStrictEqual(first!.addresses.map((address) => address.startsWith("[")), [true, false])
-        assert.include((yield* sim.members("n2")).map(({ address }) => address), first!.address)
+        assert.include((yield* sim.knownMembers("n2")).map(({ address }) => address), first!.address)
         assert.strictEqual(third!.addresses.length, 1)
       }))
   })

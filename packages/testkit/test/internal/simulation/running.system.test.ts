@@ -135,7 +135,7 @@ describe("runs", () => {
   it("a run starts all nodes concurrently", () => {
     const waiting = Layer.effectDiscard(Effect.gen(function*() {
       const membership = yield* Membership
-      while ((yield* membership.members).length < 2) yield* Effect.sleep("10 millis")
+      while ((yield* membership.knownMembers).length < 2) yield* Effect.sleep("10 millis")
     }))
     Simulation.runSync({ nodes: 2, layer: waiting, atMost: "1 minute" }, (sim) => sim.advance("1 second"))
   })

@@ -46,7 +46,7 @@ export const make = Effect.gen(function*() {
   const isRunner = ({ id, status }: Member) => id !== self && (holders?.has(id) ?? status === "Alive")
   return {
     list: Effect.map(
-      Effect.andThen(refresh, membership.members),
+      Effect.andThen(refresh, membership.knownMembers),
       (members) => members.filter(isRunner).flatMap((member) => formerRunnerOf(info, member) ?? [])
     )
   }

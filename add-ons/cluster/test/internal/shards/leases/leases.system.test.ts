@@ -79,7 +79,7 @@ it.simulation(
       yield* sim.kill(host)
       const killedAt = sim.now()
       yield* sim.advance("800 millis")
-      assert.include((yield* sim.members(other)).find(({ id }) => id === host), { status: "Dead" })
+      assert.include((yield* sim.knownMembers(other)).find(({ id }) => id === host), { status: "Dead" })
       assert.strictEqual(yield* sim.on(other, Effect.timeout(work(0), "4 seconds")), other)
       // a lease lasts 3 s, and its last renewal can be a second old
       assert.isAtLeast(sim.now() - killedAt, 2000)
