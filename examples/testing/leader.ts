@@ -5,7 +5,7 @@
  * the first version, a node counts the live members in its own list. In the second version, it needs the votes of a
  * majority.
  */
-import { isLive, type Member, Membership } from "@effect-gossip/core/Membership"
+import { type Member, Membership } from "@effect-gossip/core/Membership"
 import * as Metadata from "@effect-gossip/core/Metadata"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"

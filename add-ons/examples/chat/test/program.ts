@@ -14,8 +14,7 @@ export const lastStart = "40 seconds"
 const readRooms = Chat.use(({ rooms }) => rooms)
 const readVisits = Visits.use(({ state }) => state)
 
-const liveMembers = ({ members }: Membership.Membership["Service"]) =>
-  Effect.runSync(members).filter(Membership.isLive).map(({ id }) => id)
+const liveMembers = ({ members }: Membership.Membership["Service"]) => Effect.runSync(members).map(({ id }) => id)
 
 /** Keeps `troubledAt` and the list of bad disks up to date. Operations are no trouble. */
 const watchFaults = Effect.fnUntraced(function*(sim: Sim) {
