@@ -8,7 +8,7 @@ import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import type * as Schema from "effect/Schema"
-import { toCodec } from "./valueCodec.ts"
+import { toCodec } from "./cborSchema.ts"
 
 /** Dies if the schema is refused. `subject` names its values in the error, as in `the payload of Charge`. */
 export const checkSchema = (subject: string, schema: Schema.Top): Effect.Effect<void> =>
