@@ -26,6 +26,7 @@ const Tree: Schema.Codec<unknown, unknown> = Schema.Array(Schema.suspend(() => T
 
 describe.each<[string, Schema.Codec<unknown, unknown>, unknown, string]>([
   ["a class instance", Schema.Unknown, new Point(), "the type Point is not plain data"],
+  ["an Option", Schema.Unknown, Option.some(1), "such as an Option, is not plain data"],
   ["a cycle", Schema.Unknown, cycle, "contains itself"],
   ["a cycle in Json", Schema.Json, cycle, "JSON"],
   ["a cycle in a recursive schema", Tree, cycle, "call stack"],

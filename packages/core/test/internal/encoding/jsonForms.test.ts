@@ -41,6 +41,7 @@ it.each<[name: string, schema: Codec, value: unknown, form: unknown]>([
   ["a Cause", Schema.Cause(Schema.Never, Schema.Defect()), Cause.die("a"), [{ _tag: "Die", defect: "a" }]],
   ["milliseconds", Schema.Duration, Duration.seconds(2), { _tag: "Millis", value: 2000 }],
   ["nanoseconds", Schema.Duration, Duration.nanos(5n), { _tag: "Nanos", value: "5" }],
+  ["more than 2⁵³ milliseconds", Schema.Duration, Duration.millis(1e16), { _tag: "Nanos", value: `${10n ** 22n}` }],
   ["an infinite Duration", Schema.Duration, Duration.infinity, { _tag: "Infinity" }],
   ["DateTimeUtc", Schema.DateTimeUtc, DateTime.makeUnsafe(5), "1970-01-01T00:00:00.005Z"],
   [
