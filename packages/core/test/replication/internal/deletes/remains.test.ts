@@ -1,11 +1,11 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Lifetime } from "../../../../src/replication/internal/collection/expiry.ts"
 import {
   chooseRemains,
   type Remains,
   type Removal,
   replacesPermanent
 } from "../../../../src/replication/internal/deletes/remains.ts"
+import type { Lifetime } from "../../../../src/replication/internal/expiry/lifetime.ts"
 
 const permanent = undefined
 const expiring: Lifetime = { timeToLive: 1000, expiresAt: 1000 }

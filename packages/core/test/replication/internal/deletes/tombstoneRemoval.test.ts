@@ -1,12 +1,12 @@
 import { assert, describe, it } from "@effect/vitest"
 import { atMillis } from "../../../../src/replication/internal/clock/timestamp.ts"
-import type { Lifetime } from "../../../../src/replication/internal/collection/expiry.ts"
 import {
   mayRemove,
   type Occasion,
   type Sweep,
   type Tombstone
 } from "../../../../src/replication/internal/deletes/tombstoneRemoval.ts"
+import type { Lifetime } from "../../../../src/replication/internal/expiry/lifetime.ts"
 
 /** A sweep at the cluster time 1060, and at the monotonic time 100. */
 const sweep = (given?: Partial<Sweep>): Sweep => ({
@@ -29,7 +29,7 @@ const expired = (given?: Partial<Lifetime>): Tombstone => ({
   lifetime: { timeToLive: 300, expiresAt: 90, ...given }
 })
 
-const loaded = (given?: Partial<Lifetime>) => expired({ settledAt: 0, ...given })
+const loaded = (given?: Partial<Lifetime>) => expired({ mayLiveUntil: 0, ...given })
 
 type Case = readonly [title: string, tombstone: Tombstone, occasion: Occasion, goes: "always" | "if settled" | "never"]
 
@@ -43,14 +43,14 @@ describe("a full map", () => {
   const full: Occasion = { _tag: "Full", isLastResort: false }
   check([
     ["removes a young tombstone", deleted(1050), full, "if settled"],
-    ["does not wait for a write from the store", loaded({ settledAt: 350 }), full, "if settled"],
+    ["does not wait for a write from the store", loaded({ mayLiveUntil: 350 }), full, "if settled"],
     ["removes any tombstone as a last resort", deleted(1050), { ...full, isLastResort: true }, "always"]
   ])
 })
 
 describe("the report of a peer", () => {
   check([
-    ["ends the wait for an expired write", loaded({ settledAt: 350 }), { _tag: "Reported" }, "if settled"],
+    ["ends the wait for an expired write", loaded({ mayLiveUntil: 350 }), { _tag: "Reported" }, "if settled"],
     ["leaves a delete", deleted(100), { _tag: "Reported" }, "never"]
   ])
 })
@@ -70,8 +70,8 @@ describe("a sweep", () => {
 describe("the tombstone of a write from a store", () => {
   const farAhead = sweep({ aheadBy: 1e12 })
   check([
-    ["stays for the time that was left at the last stored write", loaded({ settledAt: 161 }), sweep(), "never"],
-    ["skips the end of that wait", loaded({ settledAt: 160 }), sweep(), "if settled"],
+    ["stays for the time that was left at the last stored write", loaded({ mayLiveUntil: 161 }), sweep(), "never"],
+    ["skips the end of that wait", loaded({ mayLiveUntil: 160 }), sweep(), "if settled"],
     ["stays while the write is alive by a member's clock", loaded(), sweep({ aheadBy: 11 }), "never"],
     ["goes when the write has expired by all clocks", loaded(), sweep({ aheadBy: 10 }), "if settled"],
     ["stays while a starting node knows no clock", loaded(), sweep({ aheadBy: undefined, isStarting: true }), "never"],

@@ -1,35 +1,9 @@
 /**
- * Expiry of entries with a time to live.
- *
- * Expiry needs no messages. An entry is always sent with its remaining time to live, which each node counts down on its
- * own clock. An expired entry becomes a tombstone with the same version, and is later removed like any other tombstone.
- *
- * One node may expire an entry slightly earlier than another. Their copies still count as equal, because expiry does
- * not change the hash by which nodes compare an entry.
+ * Orders the entries of a map by the time at which they expire, so that one timer of the node serves all of them.
+ * `lifetime.ts` computes these times.
  */
 import { Timers } from "../../../internal/time/timers.ts"
-
-/** The lifetime of a write. Times are in milliseconds. */
-export interface Lifetime {
-  readonly timeToLive: number
-  /** The time at which the write expires, on this node's monotonic clock. */
-  readonly expiresAt: number
-  /**
-   * The monotonic time at which the write would expire if the node had started right after its last stored write. For
-   * example, a session of 30 days was 21 days old at that write. `settledAt` is then 9 days after the start.
-   *
-   * The field is set only for a write that was loaded from a store. A store holds `expiresAt` as a wall-clock time. If
-   * the wall clock is ahead, the write expires too early at this node, and its peers still have the live entry. So the
-   * tombstone stays until about this time (`../deletes/tombstoneRemoval.ts`). A peer that fetches it takes the wait over.
-   */
-  readonly settledAt?: number | undefined
-  /**
-   * Whether the write has replaced something permanent: a value without a time to live, or the record of a delete,
-   * which is a tombstone or a dropped entry. If so, the node still remembers the key as deleted after the write has
-   * expired and its tombstone is gone. Otherwise a member that was absent could bring the replaced or deleted value back.
-   */
-  readonly shadowsPermanent?: boolean | undefined
-}
+import type { Lifetime } from "./lifetime.ts"
 
 /** An entry that may expire. */
 export interface Expiring {
@@ -41,7 +15,7 @@ export interface Expiring {
 /** Number of outdated timers that may accumulate before they are cleaned up. */
 const spareTimers = 1024
 
-export class Expiry<A extends Expiring> {
+export class ExpiryQueue<A extends Expiring> {
   readonly #timers = new Timers<A>()
   /** The earliest timer of each entry. */
   readonly #earliest = new Map<A, number>()
