@@ -22,15 +22,15 @@ export interface Batch {
 
 /** A batch in the store. */
 export interface StoredBatch extends Batch {
-  /** Whether the metadata may describe entries that were lost when the store was damaged. */
-  readonly isDamaged?: boolean
+  /** False if the metadata may describe entries that were lost when the store was damaged. */
+  readonly isConsistent?: boolean
 }
 
-export const encode = ({ isDamaged = false, meta, puts, removes }: StoredBatch): Uint8Array => {
+export const encode = ({ isConsistent = true, meta, puts, removes }: StoredBatch): Uint8Array => {
   let size = 1 + numberSize(puts.length) + numberSize(removes.length) + (meta === undefined ? 0 : sizeOf(meta))
   for (const [key, record] of puts) size += sizeOf(key) + sizeOf(record)
   for (const key of removes) size += sizeOf(key)
-  const metaFlag = isDamaged ? 2 : 1
+  const metaFlag = isConsistent ? 1 : 2
   const writer = new Writer(size).byte(meta === undefined ? 0 : metaFlag)
   if (meta !== undefined) writer.bytes(meta)
   writer.number(puts.length)
@@ -55,7 +55,7 @@ export const decode = (bytes: Uint8Array): StoredBatch => {
   const removes: Array<Uint8Array> = []
   for (let left = reader.number(); left > 0; left--) removes.push(read())
   if (!reader.isAtEnd) throw new Malformed("no bytes after the batch")
-  return { puts, removes, meta, isDamaged: kind === 2 }
+  return { puts, removes, meta, isConsistent: kind !== 2 }
 }
 
 /** Approximate size of an entry without its key and its record, in bytes. */
@@ -66,12 +66,12 @@ export class Contents {
   /** The records, indexed by the entry's key as a string (see `toText`). */
   readonly entries = new Map<string, Uint8Array>()
   meta: Uint8Array | undefined
-  /** Whether the metadata may describe lost entries. Committing new metadata resets this flag. */
-  isDamaged = false
+  /** False if the metadata may describe lost entries. Committing new metadata makes it true again. */
+  isConsistent = true
   /** Approximate size of a snapshot. */
   bytes = 0
 
-  apply({ isDamaged = false, meta, puts, removes }: StoredBatch): void {
+  apply({ isConsistent = true, meta, puts, removes }: StoredBatch): void {
     for (const [key, record] of puts) {
       const text = toText(key)
       this.#remove(text)
@@ -81,7 +81,7 @@ export class Contents {
     for (const key of removes) this.#remove(toText(key))
     if (meta === undefined) return
     this.meta = meta
-    this.isDamaged = isDamaged
+    this.isConsistent = isConsistent
   }
 
   #remove(key: string): void {
@@ -96,20 +96,20 @@ export class Contents {
     const copy = new Contents()
     for (const [key, record] of this.entries) copy.entries.set(key, record)
     copy.meta = this.meta
-    copy.isDamaged = this.isDamaged
+    copy.isConsistent = this.isConsistent
     copy.bytes = this.bytes
     return copy
   }
 
   /** Divides the contents into batches of about `size` bytes. */
   *parts(size: number): Generator<StoredBatch, void> {
-    const { isDamaged } = this
+    const { isConsistent } = this
     let puts: Array<readonly [Uint8Array, Uint8Array]> = []
     let meta = this.meta
     let bytes = 0
     for (const [text, record] of this.entries) {
       if (bytes > 0 && bytes + text.length + record.length > size) {
-        yield { puts, removes: [], meta, isDamaged }
+        yield { puts, removes: [], meta, isConsistent }
         puts = []
         meta = undefined
         bytes = 0
@@ -117,6 +117,6 @@ export class Contents {
       puts.push([fromText(text), record])
       bytes += text.length + record.length + overhead
     }
-    yield { puts, removes: [], meta, isDamaged }
+    yield { puts, removes: [], meta, isConsistent }
   }
 }
