@@ -80,6 +80,31 @@ describe("Lifecycle", () => {
       }))
   })
 
+  it("runs a handoff that is an instance of a class", () => {
+    class Counts implements Lifecycle.Handoff {
+      readonly name = "the counts"
+      readonly receivers: Array<string> = []
+      isEmpty() {
+        return false
+      }
+      statusOf() {
+        return Effect.succeed("Staying" as const)
+      }
+      transfer({ id }: { readonly id: string }) {
+        return Effect.sync(() => this.receivers.push(id) > 0)
+      }
+    }
+    run(
+      { nodes: 2 },
+      Effect.fnUntraced(function*(sim) {
+        const counts = new Counts()
+        yield* sim.advance("3 seconds")
+        yield* sim.on("n0", Lifecycle.Lifecycle.use((lifecycle) => lifecycle.runHandoff(counts)))
+        assert.deepStrictEqual(counts.receivers, ["n1"])
+      })
+    )
+  })
+
   it.each([true, false])(
     "gives the data to one member of each zone only with `isForEachZone` (%s)",
     (isForEachZone) => {

@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import { monotonicMillis } from "../../internal/time/monotonicTime.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import type { Handoff } from "../Lifecycle.ts"
+import type { Exchange } from "./delivery.ts"
 
 /** The node logs the wait if it has not heard a member for this many milliseconds. */
 const patience = 2000
@@ -15,10 +16,9 @@ const patience = 2000
 const maxNames = 3
 
 const describeWait = (members: ReadonlyArray<string>, leaveTimeout: number): string => {
+  const names = members.slice(0, maxNames).join(", ")
   const others = members.length > maxNames ? ` and ${members.length - maxNames} more` : ""
-  return `this node waits for an answer from ${
-    members.slice(0, maxNames).join(", ")
-  }${others}, so that it can hand off ` +
+  return `this node waits for an answer from ${names}${others}, so that it can hand off ` +
     `its data. It stops waiting after \`leaveTimeout\` (${leaveTimeout / 1000} s)`
 }
 
@@ -34,7 +34,7 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
     const receiver = receivers.get(handoff)
     const awaited = receiver === undefined ? [...candidates] : [receiver]
     const unheard = awaited.filter((id) => node.timeSinceContact(id) >= patience)
-    // One line serves all handoffs of a stop.
+    // A stop runs several handoffs. Log only once per `leaveTimeout`, so that they do not repeat the line.
     const now = monotonicMillis(clock)
     const isLogged = loggedAt !== undefined && now - loggedAt < leaveTimeout
     if (unheard.length === 0 || isLogged) return
@@ -43,9 +43,9 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
   })
 
   return {
-    /** Returns a copy of a handoff that records the receiver of each transfer. */
-    track: (handoff: Handoff): Handoff => ({
-      ...handoff,
+    /** Wraps the functions of a handoff, so that `watch` knows the receiver of each transfer. */
+    track: (handoff: Handoff): Exchange => ({
+      statusOf: (peer) => handoff.statusOf(peer),
       transfer: (peer) =>
         Effect.acquireUseRelease(
           Effect.sync(() => receivers.set(handoff, peer.id)),
