@@ -71,9 +71,12 @@ test(
 test(
   "the link leads to the server on PORT, although a server for metrics logs its address first",
   Effect.gen(function*() {
-    const command = yield* dev("twoServers.ts", "-n", "2")
-    const [, link] = yield* command.wrote(/Open +(\S+)/)
+    const command = yield* dev("twoServers.ts", "-n", "3")
+    const [, link, latePid] = yield* command.wrote(/Open +(\S+)[^]*node-3 .*pid (\d+)/)
     const ask = Effect.promise(() => fetch(link!).then((response) => response.text()))
     assert.deepStrictEqual([yield* ask, yield* ask], ["application in node-1", "application in node-2"])
+
+    process.kill(Number(latePid), "SIGUSR2")
+    yield* Effect.repeat(Effect.delay(ask, 100), { until: (answer) => answer === "application in node-3" })
   })
 )

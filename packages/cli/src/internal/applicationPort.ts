@@ -2,7 +2,7 @@
  * Finds the server of the application in a process of `dev`.
  *
  * Each process gets its own port in the variable `PORT`. But a program can ignore that variable, and it can have several
- * servers, such as one for metrics. So the server on `PORT` counts if there is one, and otherwise the first server that
+ * servers, such as one for metrics. So `dev` uses the server on `PORT` if there is one, and otherwise the first server that
  * logs its address.
  */
 import * as Effect from "effect/Effect"
@@ -16,7 +16,7 @@ import { linkIn, serve, type Target, targetOf } from "./sharedPort.ts"
  */
 const firstPorts = { from: 10_100, to: 20_000 }
 
-/** The name covers both 127.0.0.1 and ::1. */
+/** A connection to this name tries both 127.0.0.1 and ::1, so a server may listen on either. */
 const localhost = "localhost"
 
 const isListening = (port: number): Effect.Effect<boolean> =>
@@ -79,4 +79,7 @@ export class ApplicationPort {
     if (this.#isOnAssignedPort(this.link)) return
     if (yield* isListening(this.assigned)) this.#offer(`http://${localhost}:${this.assigned}`)
   })
+
+  /** Repeats `probe` until it is interrupted, because a server can start long after its node. */
+  readonly keepProbing: Effect.Effect<never> = Effect.forever(Effect.delay(this.probe, "1 second"))
 }
