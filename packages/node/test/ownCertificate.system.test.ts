@@ -55,6 +55,7 @@ const mistakes = [
   { cert: ["server", "sub"], ca: ["root"], problem: "lacks the extended key usage clientAuth" },
   { cert: ["client", "sub"], ca: ["root"], problem: "lacks the extended key usage serverAuth" },
   { cert: ["node", "sub"], ca: ["sub"], problem: "only intermediate" },
+  { cert: ["node", "sub", "root"], ca: ["newRoot"], problem: `the root "CN=root", which is not in` },
   { cert: ["node"], ca: ["root"], problem: `the authority "CN=sub" that has signed "CN=node" is missing` },
   {
     cert: ["node"],
