@@ -18,8 +18,11 @@ import {
 import * as Typings from "../../../tests/consumer/typings.ts"
 import { findInPackages } from "../../../tests/support/layout.ts"
 import { root } from "../../../tests/support/processes.ts"
+import { ignoreShellVariables } from "../../../tests/support/shellVariables.ts"
 import * as Postgres from "../servers/postgres.ts"
 import * as Promises from "./promises.ts"
+
+ignoreShellVariables()
 
 const readmes = findInPackages("README.md").filter((file) => file.startsWith("add-ons/")).map(parseReadme)
 
@@ -31,9 +34,6 @@ const nodeWithLeases = `import { Lease } from "@effect-gossip/lease"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Layer } from "effect"
-import { ignoreShellVariables } from "../../../tests/support/shellVariables.ts"
-
-ignoreShellVariables()
 
 Lease.layer().pipe(Layer.provide(LeaseNode.layer({ cluster: "shop" })), Layer.launch, NodeRuntime.runMain)
 `
