@@ -65,9 +65,14 @@ export class ActiveStrategies {
     const used = new Set([strategy, ...topics.values()])
     for (const strategy of used) this.activate(strategy)
     if (this.#active.size === used.size) return
-    for (const { strategy } of held) if (strategy !== undefined) used.add(strategy)
+    const unused = new Set([...this.#active.keys()].filter((active) => !used.has(active)))
+    for (const { strategy } of held) {
+      if (strategy !== undefined) unused.delete(strategy)
+      // Stop as early as possible, because the store can hold many rumors.
+      if (unused.size === 0) return
+    }
     for (const [strategy, active] of this.#active) {
-      if (used.has(strategy)) continue
+      if (!unused.has(strategy)) continue
       active.end()
       this.#active.delete(strategy)
     }
