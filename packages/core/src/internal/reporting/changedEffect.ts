@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 
 /** The versions of `effect` that the peer dependency allows. */
-const testedVersions = "~4.2.2"
+const testedVersions = "~4.2.3"
 
 /** Returns the message for a change. `change` says which detail of Effect has changed, and names the consequence. */
 export const describeEffectChange = (change: string): string =>
