@@ -59,6 +59,7 @@ export const simplifyModel = (app: Application): void => {
           expandSchema(context.withScope(module), reflection)
           mergeSchema(context, module, reflection)
         }
+        if (isInterfaceOfSchema(context, reflection)) mergeSchema(context, module, reflection)
       }
     }
   })
@@ -104,6 +105,10 @@ const expandService = (context: Context, reflection: DeclarationReflection): voi
   const symbol = context.getSymbolFromReflection(reflection)
   const service = symbol && context.checker.getTypeOfSymbol(symbol).getProperty("Service")
   if (service === undefined) return
+  // Hide the constructor, because an application gets a service from its layer.
+  for (const member of reflection.getChildrenByKind(ReflectionKind.Constructor)) {
+    context.project.removeReflection(member)
+  }
   const type = context.converter.convertType(context.withScope(reflection), context.checker.getTypeOfSymbol(service))
   if (type.type === "reflection") context.project.mergeReflections(type.declaration, reflection)
 }
@@ -128,6 +133,14 @@ const expandSchema = (context: Context, reflection: DeclarationReflection): void
   } else {
     reflection.type = context.converter.convertType(scope, type)
   }
+}
+
+/** Whether an export has a form such as `interface Options extends Schema.Codec.Encoded<typeof Options> {}`. */
+const isInterfaceOfSchema = (context: Context, reflection: DeclarationReflection): boolean => {
+  if (!reflection.kindOf(ReflectionKind.Interface)) return false
+  const declaration = context.getSymbolFromReflection(reflection)?.declarations?.find(ts.isInterfaceDeclaration)
+  const baseTypes = declaration?.heritageClauses?.flatMap(({ types }) => types) ?? []
+  return baseTypes.some(({ typeArguments }) => typeArguments?.some(ts.isTypeQueryNode))
 }
 
 /** If a schema and a type have the same name, shows them as one export. */
