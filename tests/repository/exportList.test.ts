@@ -2,8 +2,8 @@
  * Keeps `exports.txt` current, so that each new export shows in a review. After an intended change, run
  * `pnpm test exportList --update`.
  *
- * The add-ons have their own list. A list has one line for each name that a user can import, such as `core/topic/Topic: Service`. It leaves out the
- * paths with `internal`, which only our own packages use.
+ * The add-ons have their own list. A list has one line for each name that a user can import, such as `core/Topic:
+ * Service`. It leaves out the paths with `internal`, which only our own packages use.
  */
 import * as fs from "node:fs"
 import * as path from "node:path"

@@ -1,4 +1,7 @@
-/** Restarts of a store in a real folder, on a disk whose free space the test sets. As on a real disk, a write can succeed in part. */
+/**
+ * Restarts of a store in a real folder, on a disk whose free space the test sets. As on a real disk, a write can succeed
+ * in part.
+ */
 import { ReplicaStore } from "@effect-gossip/core"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
