@@ -1,0 +1,53 @@
+/**
+ * Decides when this process renews its session, and how long it waits for the store to confirm a renewal. The session
+ * is the record that shows that the process is running. `storeSession.ts` writes it.
+ */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import { type LeaseError, LeaseStoreFailed } from "../../errors.ts"
+import type { LeaseStore } from "../../LeaseStore.ts"
+import { type Moment, SessionLeases } from "./sessionLeases.ts"
+import { withDeadline } from "./storeDeadline.ts"
+import * as StoreSession from "./storeSession.ts"
+import { timesOf } from "./times.ts"
+
+interface Options {
+  readonly store: LeaseStore["Service"]
+  readonly leases: SessionLeases
+  readonly timing: { readonly duration: number; readonly now: () => Moment }
+  readonly warn: (error: LeaseError<LeaseStoreFailed>) => Effect.Effect<void>
+}
+
+export const make = Effect.fnUntraced(function*({ leases, store, timing, warn }: Options) {
+  const times = timesOf(timing.duration)
+  const now = () => timing.now().monotonic
+  /** Opens after the first attempt to create the session, even if that attempt has failed. */
+  const firstRenewalEnded = Latch.makeUnsafe()
+  let hasRenewalFailed = false
+  /** How long the store took to confirm the last renewal, in milliseconds. */
+  let latency = 0
+  /**
+   * Returns the timeout for the next renewal. If the last one has failed and the session is about to expire, the
+   * timeout is shortened, to leave time for another attempt. It is not shortened below twice the `latency`, because a
+   * slow store could otherwise never answer in time.
+   */
+  const renewalTimeout = () => {
+    const left = leases.timeLeft
+    const isUrgent = hasRenewalFailed && left > 0 && left < times.timeout
+    return isUrgent ? Math.min(Math.max(times.minRetryTimeout, 2 * latency), times.timeout) : times.timeout
+  }
+  const session = yield* StoreSession.make(withDeadline(store, renewalTimeout), leases, timing)
+
+  /** Renews the session, and sleeps until the next renewal is due. `rounds.ts` explains `isStarving`. */
+  const renewAndPause = Effect.fnUntraced(function*(isStarving: () => boolean) {
+    const startedAt = now()
+    const isRenewed = yield* Effect.catch(session.renew(isStarving()), (error) => Effect.as(warn(error), false))
+    hasRenewalFailed = !isRenewed
+    if (isRenewed) latency = timing.duration - leases.timeLeft
+    yield* firstRenewalEnded.open
+    const interval = isRenewed ? times.renewal : times.retry
+    yield* Effect.sleep(Math.max(1, startedAt + interval - now()))
+  })
+
+  return { renewAndPause, firstRenewalEnded, letExpire: session.letExpire }
+})

@@ -1,0 +1,66 @@
+/**
+ * Tells waiting fibers and new scheduled jobs about the end of a round, which is one update of the lease table.
+ *
+ * A "standby" is a fiber that waits for the lease of a scheduled job. It can wait for months, so it is woken only when
+ * its request has ended.
+ */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import { type LeaseTable } from "./leaseTable.ts"
+import { type ScheduledJob, SessionLeases } from "./sessionLeases.ts"
+
+/** How a round has ended. `Failed` means that the store has failed, or that the client has closed. */
+export type RoundResult =
+  | { readonly _tag: "Updated"; readonly table: LeaseTable }
+  | { readonly _tag: "Failed" }
+
+export class RoundWaiters {
+  readonly #leases: SessionLeases
+  /** Has a latch for each lease for which a fiber waits, so that a round does not have to wake all standbys. */
+  readonly #queueLatches = new Map<string, Latch.Latch>()
+  /** The jobs whose `onAccepted` has not been called yet. */
+  readonly #newJobs = new Map<ScheduledJob, () => void>()
+
+  constructor(leases: SessionLeases) {
+    this.#leases = leases
+  }
+
+  /** Waits for `notify`, if the request for the lease is still open. Only one fiber may wait for each name. */
+  waitInQueue(name: string): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      if (!this.#leases.isWaiting(name)) return Effect.void
+      const latch = Latch.makeUnsafe()
+      this.#queueLatches.set(name, latch)
+      return Effect.ensuring(latch.await, Effect.sync(() => this.#queueLatches.delete(name)))
+    })
+  }
+
+  /** Calls `onAccepted` once, when the table has a record of the job, or when a round fails. */
+  addJob(job: ScheduledJob, onAccepted: () => void): void {
+    this.#newJobs.set(job, onAccepted)
+  }
+
+  removeJob(job: ScheduledJob): void {
+    this.#newJobs.delete(job)
+  }
+
+  notify(result: RoundResult): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function*() {
+      for (const [name, latch] of Array.from(this.#queueLatches)) {
+        const isStandby = this.#leases.isScheduled(name) && this.#leases.isWaiting(name)
+        if (!isStandby) yield* latch.release
+      }
+      this.#acceptJobs(result)
+    })
+  }
+
+  #acceptJobs(result: RoundResult): void {
+    if (this.#newJobs.size === 0) return
+    const recorded = new Map(result._tag === "Updated" ? result.table.runs : [])
+    for (const [job, onAccepted] of this.#newJobs) {
+      if (result._tag === "Updated" && !recorded.has(job.name)) continue
+      this.#newJobs.delete(job)
+      onAccepted()
+    }
+  }
+}
