@@ -6,6 +6,8 @@ import type { LeaseError, LeaseStoreFailed } from "../errors.ts"
 import type { LeaseStore } from "../LeaseStore.ts"
 
 export interface NodeLeases {
+  /** Absent on other nodes. The error `NoLeaseStore` chooses its advice by this field. */
+  readonly startedBy?: "LeaseNode"
   /** Returns the same store each time. With local discovery, the first run of this effect opens the SQLite file. */
   readonly openStore?: Effect.Effect<LeaseStore["Service"], LeaseError<LeaseStoreFailed> | GossipError<InvalidOption>>
   /** True if the store is a table in the database of the option `databaseUrl`, and the start has not opened it. */
