@@ -20,19 +20,35 @@ import { type Claim, claimOf } from "./claim.ts"
  */
 const maxUnansweredChecks = 4
 
-/** The reason why this node must not take leases yet. */
-export interface Obstacle {
-  /** The state that this node publishes until its next check. */
-  readonly state: "Checking" | "Waiting"
+/** An active rival, which usually remains until an operator stops it. */
+interface ActiveRival {
+  readonly _tag: "ActiveRival"
   readonly reason: string
-  /**
-   * How long the oldest active rival has been active, in milliseconds. It is absent if no rival is active. An active
-   * rival usually remains until an operator stops it.
-   */
-  readonly rivalAge?: number
+  /** How long the oldest active rival has been active, in milliseconds. */
+  readonly age: number
 }
 
-type Self = Pick<Claim, "address" | "source">
+/** The reason why this node must not take leases yet. */
+export type Obstacle =
+  | ActiveRival
+  | { readonly _tag: "StartingRival"; readonly reason: string; readonly hasPriority: boolean }
+  | { readonly _tag: "NoAnswer"; readonly reason: string }
+  | { readonly _tag: "NotJoined"; readonly reason: string }
+
+/** Whether this node must publish `Waiting` until its next check. Otherwise it publishes `Checking`. */
+export const mustWait = (obstacle: Obstacle): boolean => {
+  switch (obstacle._tag) {
+    case "ActiveRival":
+    case "NotJoined":
+      return true
+    case "StartingRival":
+      return obstacle.hasPriority
+    case "NoAnswer":
+      return false
+  }
+}
+
+export type Self = Pick<Claim, "address" | "source">
 
 export const isActive = (answer: Answer): boolean => claimOf(answer)?.state === "Active"
 
@@ -62,12 +78,13 @@ export class Rivals {
     if (active.length > 0) {
       this.known = active.map(({ at }) => at)
       this.#unansweredChecks = 0
-      const rivalAge = Math.max(...active.map(({ age = Infinity }) => age))
-      return { state: "Waiting", reason: active[0]!.reason, rivalAge }
+      // A rival that reports no age counts as the oldest one.
+      const age = Math.max(...active.map(({ age = Infinity }) => age))
+      return { _tag: "ActiveRival", reason: active[0]!.reason, age }
     }
     if (rivals.length > 0) {
       const isFirst = rivals.every((rival) => rankOf(this.#self) < rankOf(rival))
-      return { state: isFirst ? "Checking" : "Waiting", reason: rivals[0]!.reason }
+      return { _tag: "StartingRival", hasPriority: !isFirst, reason: rivals[0]!.reason }
     }
     const unanswered = [...answers].find(([at, { _tag }]) =>
       _tag === "TimedOut" && (this.known.includes(at) || mustAnswer(at))
@@ -75,7 +92,8 @@ export class Rivals {
     if (unanswered === undefined) return undefined
     this.#unansweredChecks++
     if (this.#unansweredChecks > maxUnansweredChecks) return undefined
-    return { state: "Checking", reason: `the node at ${unanswered[0]} does not answer, and may grant leases` }
+    const [address] = unanswered
+    return { _tag: "NoAnswer", reason: `the node at ${address} does not answer, and may grant leases` }
   }
 
   #rivalOf(at: Address, answer: Answer) {

@@ -32,7 +32,7 @@ import * as Random from "effect/Random"
 import { monotonicMillis } from "../monotonicTime.ts"
 import type { StoreClient } from "../store/storeClient.ts"
 import { type Claim, claimName, claimOf, encodeClaim } from "./claim.ts"
-import { isActive, type Obstacle, Rivals } from "./rivals.ts"
+import { isActive, mustWait, type Obstacle, Rivals, type Self } from "./rivals.ts"
 
 /** Time that a node or a name service has to answer, in milliseconds. */
 const answerTimeout = 2000
@@ -50,6 +50,8 @@ const yieldWindow = 60_000
 
 /** One check asks at most this many members, and at most this many seed addresses. */
 const maxAddresses = 256
+
+const notJoined: Obstacle = { _tag: "NotJoined", reason: "this node has not joined the cluster yet" }
 
 const wrongLeases = { kind: "WrongLeases", severity: "Error" } as const
 
@@ -120,17 +122,44 @@ const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number
     const isYoung = ownAge < Math.max(yieldWindow, 2 * duration)
     const { answers } = yield* collectClaims(rivals.known)
     const obstacle = rivals.evaluate(answers, () => false)
-    hasRival = obstacle?.rivalAge !== undefined
-    if (obstacle?.rivalAge === undefined) continue
-    if (isYoung && ownAge <= obstacle.rivalAge) return obstacle
+    hasRival = obstacle?._tag === "ActiveRival"
+    if (obstacle?._tag !== "ActiveRival") continue
+    if (isYoung && ownAge <= obstacle.age) return obstacle
     node.warn("second lease store", `leases can have two holders while both nodes run: ${obstacle.reason}`, diagnosis)
   }
 }, Effect.scoped)
 
-const notJoined: Obstacle = { state: "Waiting", reason: "this node has not joined the cluster yet" }
+/**
+ * The state of this node. `claim.ts` describes the three states that other nodes can see.
+ *
+ * ```text
+ * Unannounced -> Checking   the store has answered, so its id is known
+ * Checking    -> Active     a check has found no obstacle
+ * Checking    -> Waiting    a check has found an obstacle for which `mustWait` is true
+ * Waiting     -> Checking   a check has found no such obstacle
+ * Active      -> Waiting    the node yields to an older rival
+ * ```
+ */
+type State = { readonly _tag: "Unannounced" } | AnnouncedState
 
-/** Wraps a client, so that it takes and extends leases only while this node is `Active`. */
-export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: number) {
+type AnnouncedState =
+  | { readonly _tag: "Checking" }
+  | { readonly _tag: "Waiting"; readonly rival: Address | undefined }
+  | { readonly _tag: "Active"; readonly since: number }
+
+const toClaim = (self: Self, state: AnnouncedState, now: number): Claim => {
+  switch (state._tag) {
+    case "Checking":
+      return { ...self, state: "Checking" }
+    case "Waiting":
+      return { ...self, state: "Waiting", ...state.rival && { rival: state.rival } }
+    case "Active":
+      return { ...self, state: "Active", age: Math.floor(now - state.since) }
+  }
+}
+
+/** Publishes the claim of this node, and starts its checks. Returns a latch that is open while the node is `Active`. */
+const startChecks = Effect.fnUntraced(function*(client: StoreClient, duration: number) {
   const node = yield* LocalNode
   const clock = yield* Clock.Clock
   const lifecycle = yield* Lifecycle
@@ -140,87 +169,93 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
   const isServing = readiness.hasBeenReadyUnsafe()
   const condition = yield* readiness.add("leases", "the lease store has not answered yet")
   if (isServing) yield* condition.met
-  const { address } = node
-  /** Open while this node is `Active`. */
-  const passed = Latch.makeUnsafe()
-  let claim: (() => Claim) | undefined
+  const now = () => monotonicMillis(clock)
+  const self: Self = {
+    address: node.address,
+    // Read the id each time, because it can change after the store has lost the table.
+    get source() {
+      return `the lease store ${client.storeId()}`
+    }
+  }
+  const rivals = new Rivals(self)
+  const active = Latch.makeUnsafe()
+  let state: State = { _tag: "Unannounced" }
+
+  const stayActiveUntilRival = Effect.gen(function*() {
+    const since = now()
+    state = { _tag: "Active", since }
+    yield* Effect.andThen(condition.met, active.open)
+    return yield* awaitRival(rivals, () => Math.floor(now() - since), duration)
+  })
+
+  /** Stops taking leases, and tells the other nodes and the operator about the obstacle. */
+  const standBack = Effect.fnUntraced(function*(obstacle: Obstacle, firstAnswerAt: number) {
+    yield* active.close
+    yield* client.cancelWaits
+    state = mustWait(obstacle) ? { _tag: "Waiting", rival: rivals.known[0] } : { _tag: "Checking" }
+    // If this node has just replaced a lost table, the others look like rivals until one of them restores the id.
+    const hasLastingRival = obstacle._tag === "ActiveRival" && now() - firstAnswerAt >= duration
+    if (!isServing || hasLastingRival) yield* condition.missing(obstacle.reason)
+    if (obstacle._tag !== "ActiveRival") return
+    node.warn(
+      "other lease store",
+      `this node takes no lease and is not ready until the other one stops: ${obstacle.reason}`,
+      { ...wrongLeases, remedy: "Give all nodes the same lease store", isActive: () => !active.isOpen() }
+    )
+  })
+
+  const isWaiting = () => state._tag === "Waiting"
 
   const check = Effect.gen(function*() {
     yield* client.firstAnswer
-    const firstAnswerAt = monotonicMillis(clock)
-    // Read the id each time, because it can change after the store has lost the table.
-    const self = {
-      address,
-      get source() {
-        return `the lease store ${client.storeId()}`
-      }
-    }
-    const rivals = new Rivals(self)
-    const publish = (state: Obstacle["state"]) => {
-      const rival = state === "Waiting" ? rivals.known[0] : undefined
-      claim = () => ({ ...self, state, ...rival && { rival } })
-    }
-    const becomeActive = Effect.gen(function*() {
-      const since = monotonicMillis(clock)
-      const age = () => Math.floor(monotonicMillis(clock) - since)
-      claim = () => ({ ...self, state: "Active", age: age() })
-      yield* Effect.andThen(condition.met, passed.open)
-      return yield* awaitRival(rivals, age, duration)
-    })
+    const firstAnswerAt = now()
     if (!isServing) {
       yield* condition.missing("this node is still checking that the other nodes use the same lease store")
     }
-    publish("Checking")
+    state = { _tag: "Checking" }
     for (let interval = minInterval;; interval = Math.min(maxInterval, 2 * interval)) {
-      const found = yield* findObstacle(rivals)
-      if (found === undefined && claim?.().state === "Waiting") {
+      let obstacle = yield* findObstacle(rivals)
+      if (obstacle === undefined && isWaiting()) {
         // Repeat the check in the state `Checking`. Rivals ignore a `Waiting` node, so one of them may have become
         // active during the last check.
-        publish("Checking")
+        state = { _tag: "Checking" }
         continue
       }
-      const obstacle = found ?? (yield* becomeActive)
-      yield* passed.close
-      yield* client.cancelWaits
-      publish(obstacle.state)
-      // If this node has just replaced a lost table, the others look like rivals until one of them restores the id.
-      const hasLastingRival = obstacle.rivalAge !== undefined && monotonicMillis(clock) - firstAnswerAt >= duration
-      if (!isServing || hasLastingRival) yield* condition.missing(obstacle.reason)
-      if (obstacle.rivalAge !== undefined) {
-        node.warn(
-          "other lease store",
-          `this node takes no lease and is not ready until the other one stops: ${obstacle.reason}`,
-          {
-            ...wrongLeases,
-            remedy: "Give all nodes the same lease store",
-            isActive: () => !passed.isOpen()
-          }
-        )
-      }
-      yield* Effect.timeoutOption(obstacle === notJoined ? lifecycle.joined : Effect.never, interval)
+      if (obstacle === undefined) obstacle = yield* stayActiveUntilRival
+      yield* standBack(obstacle, firstAnswerAt)
+      yield* Effect.timeoutOption(obstacle._tag === "NotJoined" ? lifecycle.joined : Effect.never, interval)
     }
   })
-  yield* node.announce(claimName, () => claim && encodeClaim(claim()))
+
+  yield* node.announce(
+    claimName,
+    () => state._tag === "Unannounced" ? undefined : encodeClaim(toClaim(self, state, now()))
+  )
   yield* node.status.add(Effect.sync(() =>
-    claim === undefined ? {} : {
-      settings: { leases: claim().source },
-      agreements: [{ kind: wrongLeases.kind, value: claim().source, remedy: "Give all nodes the same lease store." }]
+    state._tag === "Unannounced" ? {} : {
+      settings: { leases: self.source },
+      agreements: [{ kind: wrongLeases.kind, value: self.source, remedy: "Give all nodes the same lease store." }]
     }
   ))
   yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(check, node.failure)))
+  return active
+})
 
+/** Wraps a client, so that it takes and extends leases only while this node is `Active`. */
+export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: number) {
+  const active = yield* startChecks(client, duration)
   const acquire: StoreClient["acquire"] = Effect.fnUntraced(function*(names) {
-    if (!passed.isOpen()) yield* Effect.timeoutOption(passed.await, duration / 3)
-    return passed.isOpen() ? yield* client.acquire(names) : []
+    if (!active.isOpen()) yield* Effect.timeoutOption(active.await, duration / 3)
+    return active.isOpen() ? yield* client.acquire(names) : []
   })
   const acquireOrQueue: StoreClient["acquireOrQueue"] = Effect.fnUntraced(function*(name) {
     // A node that is not active gives up its place in the queue for the lease, and waits until it is active.
-    if (!passed.isOpen()) yield* Effect.andThen(client.release([name]), passed.await)
+    if (!active.isOpen()) yield* Effect.andThen(client.release([name]), active.await)
     return yield* client.acquireOrQueue(name)
   })
   // A node that has yielded stops extending its leases, so they expire. It does not release them, because the effects
   // that use them need time to stop.
   const refresh: StoreClient["refresh"] = (names) =>
-    Effect.suspend(() => passed.isOpen() ? client.refresh(names) : Effect.succeed([]))
+    Effect.suspend(() => active.isOpen() ? client.refresh(names) : Effect.succeed([]))
   return { ...client, acquire, acquireOrQueue, refresh }
 })
