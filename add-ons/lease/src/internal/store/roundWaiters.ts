@@ -6,8 +6,9 @@
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
+import type { ScheduledJob } from "../cron/scheduledJobs.ts"
 import { type LeaseTable } from "./leaseTable.ts"
-import { type ScheduledJob, SessionLeases } from "./sessionLeases.ts"
+import { SessionLeases } from "./sessionLeases.ts"
 
 /** How a round has ended. `Failed` means that the store has failed, or that the client has closed. */
 export type RoundResult =
@@ -47,7 +48,7 @@ export class RoundWaiters {
   notify(result: RoundResult): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
       for (const [name, latch] of Array.from(this.#queueLatches)) {
-        const isStandby = this.#leases.isScheduled(name) && this.#leases.isWaiting(name)
+        const isStandby = this.#leases.jobs.isScheduled(name) && this.#leases.isWaiting(name)
         if (!isStandby) yield* latch.release
       }
       this.#acceptJobs(result)
