@@ -14,8 +14,10 @@ interface Shared {
   readonly service: Effect.Effect<Lease["Service"], GossipError<InvalidOption>>
   readonly scope: Scope.Closeable
   readonly closed: Latch.Latch
-  /** The number of layers that use the service. If it is 0, the service is closing. */
+  /** The number of layers that use the service. */
   users: number
+  /** The service is `Closing` after its last user has left. A new user then waits for `closed`, and starts another one. */
+  state: "Open" | "Closing"
 }
 
 const services = new WeakMap<LocalNode["Service"], Shared>()
@@ -29,12 +31,20 @@ export const belongsToOtherNode = (lease: Lease["Service"], node: LocalNode["Ser
 /** Returns the settings of the service that a node already has. */
 export const runningSettings = (node: LocalNode["Service"]): Settings | undefined => {
   const shared = services.get(node)
-  return shared?.users === 0 ? undefined : shared?.settings
+  return shared?.state === "Open" ? shared.settings : undefined
 }
 
 const describe = ({ duration, lastToken }: Settings, store: string): string =>
   `leases of ${duration} ms from ${store}` +
   (lastToken === 0 ? "" : ` with tokens above ${lastToken}`)
+
+const isSameSettings = (a: Settings, b: Settings): boolean =>
+  a.duration === b.duration && a.lastToken === b.lastToken && a.store === b.store
+
+const conflictOf = (running: Settings, requested: Settings) => new LeaseLayerConflict({
+  first: describe(running, "a store"),
+  second: describe(requested, requested.store === running.store ? "a store" : "another LeaseStore layer")
+})
 
 /**
  * Returns the lease service of the node, and runs `make` if there is none yet. Fails with `LeaseLayerConflict` if the
@@ -51,21 +61,23 @@ export const oneLeaseService = Effect.fnUntraced(function*<R>(
   )
   const enter: Effect.Effect<Shared> = Effect.suspend(() => {
     const existing = services.get(node)
-    if (existing?.users === 0) return Effect.andThen(existing.closed.await, enter)
-    const shared = existing ?? { settings, service, scope, closed: Latch.makeUnsafe(), users: 0 }
+    if (existing?.state === "Closing") return Effect.andThen(existing.closed.await, enter)
+    const shared: Shared = existing ?? { settings, service, scope, closed: Latch.makeUnsafe(), users: 0, state: "Open" }
     services.set(node, shared)
     shared.users++
     return Effect.succeed(shared)
   })
-  const close = ({ closed, scope }: Shared) =>
-    Effect.ensuring(
-      Scope.close(scope, Exit.void),
-      Effect.andThen(Effect.sync(() => services.delete(node)), closed.open)
+  const leave = (shared: Shared) => {
+    shared.users--
+    if (shared.users > 0) return Effect.void
+    shared.state = "Closing"
+    return Effect.ensuring(
+      Scope.close(shared.scope, Exit.void),
+      Effect.andThen(Effect.sync(() => services.delete(node)), shared.closed.open)
     )
-  const shared = yield* Effect.acquireRelease(enter, (shared) => --shared.users > 0 ? Effect.void : close(shared))
-  const first = describe(shared.settings, "a store")
-  const second = describe(settings, settings.store === shared.settings.store ? "a store" : "another LeaseStore layer")
-  if (first !== second) return yield* fail(new LeaseLayerConflict({ first, second }))
+  }
+  const shared = yield* Effect.acquireRelease(enter, leave)
+  if (!isSameSettings(shared.settings, settings)) return yield* fail(conflictOf(shared.settings, settings))
   const lease = yield* shared.service
   nodeOfService.set(lease, node)
   return lease
