@@ -51,6 +51,9 @@ const timeout = 2500
  */
 const staleAfter = 4
 
+/** Maximum number of stale records that a node deletes or reads again at the same time. */
+const concurrency = 8
+
 const NodeRecord = Schema.fromJsonString(Schema.Struct({
   address: Address,
   renewal: Schema.Int,
@@ -60,11 +63,37 @@ const NodeRecord = Schema.fromJsonString(Schema.Struct({
 const encode = Schema.encodeSync(NodeRecord)
 const decode = Schema.decodeOption(NodeRecord)
 
+/** A record of another node. `node` is its content, which an empty record lacks. */
+interface Decoded extends Entry {
+  readonly node: typeof NodeRecord.Type | undefined
+}
+
+/**
+ * Leaves out each unreadable record. It can belong to another release, so it is neither used nor deleted. An empty
+ * record has no data that could be lost, so it stays in the result, and is deleted once it is stale.
+ */
+const decodeAll = (entries: ReadonlyArray<Entry>): ReadonlyArray<Decoded> =>
+  entries
+    .map(({ key, value, version }) => ({ key, value, version, node: Option.getOrUndefined(decode(value)) }))
+    .filter(({ node, value }) => node !== undefined || value === "")
+
 /** Finds the records that nobody renews. */
 class Staleness {
   #records = new Map<string, { readonly version: string; readonly isRenewed: boolean; age: number }>()
+  #lastRequested = 0
+  #lastObserved = 0
 
-  observe(entries: ReadonlyArray<Entry>): void {
+  /** Returns the sequence number for a list that is requested now. */
+  nextSequence(): number {
+    this.#lastRequested++
+    return this.#lastRequested
+  }
+
+  observe(entries: ReadonlyArray<Entry>, sequence: number): void {
+    // Ignore this list if a later request was answered first. Any change of a version counts as a renewal, so a step
+    // back to an older version would make a crashed node look alive.
+    if (sequence <= this.#lastObserved) return
+    this.#lastObserved = sequence
     this.#records = new Map(entries.map(({ key, version }) => {
       const known = this.#records.get(key)
       return [key, known?.version === version ? known : { version, isRenewed: known !== undefined, age: 0 }]
@@ -96,8 +125,8 @@ class Staleness {
  * address, and the stale record can be deleted. Without this rule, a crash loop would leave one record for each restart,
  * because the new processes do not live long enough to delete the old records themselves.
  */
-const findAbandoned = (entries: ReadonlyArray<Entry>, staleness: Staleness, self: Self | undefined) => {
-  const addressOf = ({ value }: Entry) => Option.getOrUndefined(decode(value))?.address
+const findAbandoned = (entries: ReadonlyArray<Decoded>, staleness: Staleness, self: Self | undefined) => {
+  const addressOf = ({ node }: Decoded) => node?.address
   const freshAddresses = new Set(entries.filter((entry) => !staleness.isStale(entry)).map(addressOf))
   const belongsToMember = (address: Address | undefined) =>
     address !== undefined && self?.hasMemberAt(address) === true && !freshAddresses.has(address)
@@ -138,54 +167,52 @@ const ownRecord = Effect.fnUntraced(function*(store: LeaseStore["Service"], addr
   return { key, renew }
 })
 
+/** Returns the other nodes that still renew their records, and deletes the abandoned records. */
+const readOthers = Effect.fnUntraced(
+  function*(store: LeaseStore["Service"], ownKey: string, staleness: Staleness, self: Self | undefined) {
+    const sequence = staleness.nextSequence()
+    const entries = (yield* store.list).filter(({ key }) => key.startsWith(prefix) && key !== ownKey)
+    staleness.observe(entries, sequence)
+    const records = decodeAll(entries)
+    const abandoned = findAbandoned(records, staleness, self)
+
+    const isStillRenewed = ({ key, version }: Entry) =>
+      Effect.map(store.read(key), Option.exists((entry) => entry.version !== version))
+    const keepOrDiscard = Effect.fnUntraced(function*(record: Decoded) {
+      if (!staleness.isStale(record)) return true
+      if (abandoned.has(record)) yield* store.delete(record.key, record.version)
+      // Leave a stale record out of the result, even if it stays in the store, unless a second read shows a renewal.
+      // The record could belong to a crashed process, and this node would otherwise wait for that process without end.
+      return yield* isStillRenewed(record)
+    })
+    const live = yield* Effect.filter(records, keepOrDiscard, { concurrency })
+    return live.flatMap((record) =>
+      record.node === undefined ? [] : [{ ...record.node, isRenewed: staleness.isRenewed(record) }]
+    )
+  }
+)
+
 const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], address: Address, self?: Self) {
   const store = withDeadline(unlimited, timeout)
   const warn = yield* makeWarn({ address })
   const record = yield* ownRecord(store, address, self)
   const staleness = new Staleness()
-  const hasTried = Latch.makeUnsafe()
+  const firstRenewalEnded = Latch.makeUnsafe()
   let failure: LeaseError<LeaseStoreFailed> | undefined
 
   const renew = Effect.gen(function*() {
     failure = yield* Effect.match(record.renew, { onFailure: (error) => error, onSuccess: () => undefined })
     if (failure !== undefined) warn("register", `new nodes may not find this node: ${failure.message}`)
     staleness.renewed(failure === undefined)
-    yield* hasTried.open
+    yield* firstRenewalEnded.open
   })
   yield* Effect.forkScoped(Effect.forever(Effect.all([renew, Effect.sleep(interval)], { concurrency: 2 })))
 
-  /** Reads a record again, and returns whether its node has renewed it in the meantime. */
-  const hasChanged = ({ key, version }: Entry) =>
-    Effect.map(store.read(key), Option.exists((entry) => entry.version !== version))
-
-  let readings = 0
-  let observed = 0
   const others = Effect.gen(function*() {
     // Wait for this node's first write before reading. If two nodes start together, at least one then sees the other.
-    yield* hasTried.await
+    yield* firstRenewalEnded.await
     if (failure !== undefined) return yield* failure
-    const reading = ++readings
-    const entries = (yield* store.list).filter(({ key }) => key.startsWith(prefix) && key !== record.key)
-    // Ignore the versions in this list if a later request was answered first. `Staleness` takes any change of a version
-    // for a renewal, so a step back to an older version would make a crashed node look alive.
-    if (reading > observed) staleness.observe(entries)
-    observed = Math.max(observed, reading)
-    // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no
-    // data that could be lost, so it is deleted once it is stale.
-    const canExpire = entries.filter(({ value }) => value === "" || Option.isSome(decode(value)))
-    const abandoned = findAbandoned(canExpire, staleness, self)
-    /** Deletes a record if it is abandoned. Returns whether its node still renews it. */
-    const checkRecord = Effect.fnUntraced(function*(entry: Entry) {
-      if (!staleness.isStale(entry)) return true
-      if (abandoned.has(entry)) yield* store.delete(entry.key, entry.version)
-      // Leave a stale record out of the result, even if it stays in the store, unless a second read shows a renewal.
-      // The record could belong to a crashed process, and this node would otherwise wait for that process without end.
-      return yield* hasChanged(entry)
-    })
-    const live = yield* Effect.filter(canExpire, checkRecord, { concurrency: 8 })
-    return live.flatMap((entry) =>
-      Option.toArray(decode(entry.value)).map((node) => ({ ...node, isRenewed: staleness.isRenewed(entry) }))
-    )
+    return yield* readOthers(store, record.key, staleness, self)
   })
   return {
     lookup: Effect.map(others, (nodes) => nodes.map(({ address }) => address)),
