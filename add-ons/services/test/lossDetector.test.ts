@@ -10,7 +10,7 @@ const drops = (events: Record<number, Event>, seconds = 600) => {
   detector.markSynced(0)
   return Array.from({ length: seconds }, (_, second) => second).filter((second) => {
     events[second]?.(detector, 1000 * second)
-    return detector.check(1000 * second)
+    return detector.takeLoss(1000 * second)
   })
 }
 

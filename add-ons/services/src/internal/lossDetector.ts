@@ -51,38 +51,91 @@ const maxSenders = 16_384
 /** Maximum number of batches of one sender that are recorded while an earlier batch is missing. */
 const maxAhead = 16_384
 
+/** Tracks which batches of one sender are missing. */
+class ReceivedBatches {
+  /** No batch up to this number is a concern any more: it has arrived, or the node has dropped its cache since. */
+  #covered = 0
+  #latest = 0
+  /** The numbers of the batches that have arrived while an earlier batch is missing. */
+  readonly #ahead = new Set<number>()
+  /** Set while the node waits for missing batches, whose highest number is `upTo`. */
+  #gap: { readonly upTo: number; readonly since: number } | undefined
+
+  get isComplete(): boolean {
+    return this.#covered >= this.#latest
+  }
+
+  get isWaiting(): boolean {
+    return this.#gap !== undefined
+  }
+
+  /** Records that the batches up to this number exist. */
+  expect(number: number): void {
+    this.#latest = Math.max(this.#latest, number)
+  }
+
+  /** Records a batch. Returns false if it was already covered. */
+  add(number: number): boolean {
+    if (number <= this.#covered) return false
+    this.expect(number)
+    if (this.#ahead.size < maxAhead) this.#ahead.add(number)
+    while (this.#ahead.delete(this.#covered + 1)) this.#covered++
+    return true
+  }
+
+  /** Records that the node drops its cache, so that it no longer needs the missing batches. */
+  coverAll(): void {
+    this.#covered = this.#latest
+    this.#ahead.clear()
+  }
+
+  /** Ends a wait whose batches have arrived, and starts a new one if later batches are missing. */
+  updateGap(now: number): void {
+    if (this.#gap !== undefined && this.#covered < this.#gap.upTo) return
+    this.#gap = this.isComplete ? undefined : { upTo: this.#latest, since: now }
+  }
+
+  isOverdue(now: number): boolean {
+    return this.#gap !== undefined && now - this.#gap.since >= gracePeriod
+  }
+}
+
+/**
+ * Whether `Presence` lists a sender. `since` is the time since which the sender is not listed.
+ *
+ * A sender starts as `Unlisted`, or as `Replayed` if this node has only just joined. A `Replayed` sender has probably
+ * ended before the join, so the node does not drop its cache for that sender's missing batches.
+ *
+ * ```text
+ * any state -> Listed     `list` is called
+ * Listed    -> Unlisted   `unlist` is called
+ * Unlisted  -> Lost       the grace period has passed, and the sender's last batch has not arrived
+ * ```
+ */
+type Listing =
+  | { readonly _tag: "Listed" }
+  | { readonly _tag: "Replayed" | "Unlisted" | "Lost"; readonly since: number }
+
 interface Sender {
   readonly node: string
-  /** No batch up to this number is a concern any more: it has arrived, or the node has dropped its cache since. */
-  covered: number
-  latest: number
-  /** The numbers of the batches that have arrived while an earlier batch is missing. */
-  readonly ahead: Set<number>
-  /**
-   * Set while batches are missing. The node has been waiting since the time `since` for the batches up to the number
-   * `upTo`.
-   */
-  gap: { readonly upTo: number; readonly since: number } | undefined
+  readonly batches: ReceivedBatches
+  listing: Listing
+  /** Whether the sender's last batch has arrived. */
   isFinished: boolean
-  /**
-   * Whether this node has first heard of the sender shortly after its own join, and has never seen it listed. Such a
-   * sender has probably ended before the join, so the node does not drop its cache for that sender's missing batches.
-   */
-  isReplayed: boolean
-  /** The time since which the sender is not listed, or `undefined` while it is listed. */
-  unlistedAt: number | undefined
-  isLost: boolean
 }
+
+const isListed = ({ listing }: Sender): boolean => listing._tag === "Listed"
 
 export class LossDetector {
   readonly #senders = new Map<string, Sender>()
-  #syncedAt = Infinity
-  #checkedAt = Infinity
+  #syncedAt: number | undefined
+  #checkedAt: number | undefined
   /** Whether a sender was lost, and no sender has returned or appeared since. */
   #hasUnreplacedSender = false
   /** Whether a sender has crashed or was cut off since this node has joined. */
   #hasSeenFault = false
-  #repeatAt = Infinity
+  /** The time of the second drop, if one is planned: see `repeatTime`. */
+  #repeatAt: number | undefined
   #hasMissed = false
 
   /**
@@ -99,7 +152,7 @@ export class LossDetector {
    */
   markSynced(now: number): void {
     this.#syncedAt = now
-    for (const sender of this.#senders.values()) if (sender.covered < sender.latest) this.markMissed()
+    for (const sender of this.#senders.values()) if (!sender.batches.isComplete) this.markMissed()
   }
 
   /**
@@ -112,91 +165,88 @@ export class LossDetector {
     batch: { readonly number: number; readonly isLast: boolean },
     now: number
   ): boolean {
-    const sender = this.#sender(node, id, now)
+    const sender = this.#findOrAdd(node, id, now)
     sender.isFinished ||= batch.isLast
-    if (batch.number <= sender.covered) return false
-    sender.latest = Math.max(sender.latest, batch.number)
-    if (sender.ahead.size < maxAhead) sender.ahead.add(batch.number)
-    while (sender.ahead.delete(sender.covered + 1)) sender.covered++
-    return true
+    return sender.batches.add(batch.number)
   }
 
   list(node: string, id: number, latest: number, now: number): void {
-    const sender = this.#sender(node, id, now)
+    const sender = this.#findOrAdd(node, id, now)
     // Drop the cache when a lost sender returns, because it may have changed data since the drop at its loss. Do the
     // same when another sender appears after a loss. In a deploy, the lost sender never returns, but it may have
     // changed data until the new sender replaced it.
-    const replacesLostSender = sender.unlistedAt !== undefined && this.#hasUnreplacedSender
-    if (sender.isLost || replacesLostSender) {
+    const replacesLostSender = !isListed(sender) && this.#hasUnreplacedSender
+    if (sender.listing._tag === "Lost" || replacesLostSender) {
       this.markMissed()
       this.#hasUnreplacedSender = false
-      this.#repeatAt = Infinity
+      this.#repeatAt = undefined
     }
-    sender.latest = Math.max(sender.latest, latest)
-    sender.unlistedAt = undefined
-    sender.isLost = false
-    sender.isReplayed = false
+    sender.batches.expect(latest)
+    sender.listing = { _tag: "Listed" }
   }
 
   unlist(node: string, id: number, now: number): void {
-    this.#sender(node, id, now).unlistedAt ??= now
+    const sender = this.#findOrAdd(node, id, now)
+    if (isListed(sender)) sender.listing = { _tag: "Unlisted", since: now }
   }
 
   markMissed(): void {
     this.#hasMissed = true
   }
 
-  /** Returns true if the node must drop its cache now. Call it about once a second. */
-  check(now: number): boolean {
-    if (now - this.#checkedAt > maxPause) this.markMissed()
+  /** Returns true if the node must drop its cache now, and assumes that it does. Call it about once a second. */
+  takeLoss(now: number): boolean {
+    if (this.#checkedAt !== undefined && now - this.#checkedAt > maxPause) this.markMissed()
     this.#checkedAt = now
     for (const [key, sender] of this.#senders) {
-      if (!sender.isReplayed) this.#checkGap(sender, now)
-      if (this.#checkAbsence(sender, now) === "Forget") this.#senders.delete(key)
+      if (sender.listing._tag !== "Replayed") this.#checkGap(sender, now)
+      this.#advanceListing(key, sender, now)
     }
-    if (now >= this.#repeatAt) {
-      this.#repeatAt = Infinity
+    if (this.#repeatAt !== undefined && now >= this.#repeatAt) {
+      this.#repeatAt = undefined
       this.markMissed()
     }
     if (!this.#hasMissed) return false
     this.#hasMissed = false
-    for (const sender of this.#senders.values()) {
-      sender.covered = sender.latest
-      sender.ahead.clear()
-    }
+    for (const sender of this.#senders.values()) sender.batches.coverAll()
     return true
   }
 
   /** Whether batches from before the join can still arrive. */
   #expectsReplays(now: number): boolean {
-    return now < this.#syncedAt + replayTime
+    return this.#syncedAt === undefined || now < this.#syncedAt + replayTime
   }
 
   #checkGap(sender: Sender, now: number): void {
-    if (sender.gap === undefined || sender.covered >= sender.gap.upTo) {
-      sender.gap = sender.covered < sender.latest ? { upTo: sender.latest, since: now } : undefined
-    } else if (now - sender.gap.since >= gracePeriod) this.markMissed()
+    sender.batches.updateGap(now)
+    if (sender.batches.isOverdue(now)) this.markMissed()
   }
 
-  #checkAbsence(sender: Sender, now: number): "Keep" | "Forget" {
-    const absence = now - (sender.unlistedAt ?? now)
-    if (absence < gracePeriod) return "Keep"
-    if (sender.isFinished || sender.isReplayed) return absence > replayTime && !sender.gap ? "Forget" : "Keep"
+  /** Declares a sender lost, or forgets it, if it has not been listed for long enough. */
+  #advanceListing(key: string, sender: Sender, now: number): void {
+    const { listing } = sender
+    if (listing._tag === "Listed") return
+    const absence = now - listing.since
+    if (absence < gracePeriod) return
+    if (sender.isFinished || listing._tag === "Replayed") {
+      if (absence > replayTime && !sender.batches.isWaiting) this.#senders.delete(key)
+      return
+    }
     this.#hasSeenFault = true
-    const hasRestarted = this.#some(({ node, unlistedAt }) => node === sender.node && unlistedAt === undefined)
+    const hasRestarted = this.#some((other) => other.node === sender.node && isListed(other))
     if (hasRestarted) {
       this.markMissed()
-      return "Forget"
+    } else if (listing._tag === "Unlisted") {
+      sender.listing = { _tag: "Lost", since: listing.since }
+      this.#recordLostSender(now)
     }
-    if (!sender.isLost) this.#lose(sender, now)
-    return absence > maxLostTime ? "Forget" : "Keep"
+    if (hasRestarted || absence > maxLostTime) this.#senders.delete(key)
   }
 
-  #lose(sender: Sender, now: number): void {
-    sender.isLost = true
+  #recordLostSender(now: number): void {
     this.#hasUnreplacedSender = true
     this.markMissed()
-    if (!this.#some(({ unlistedAt }) => unlistedAt === undefined)) this.#repeatAt = now + repeatTime
+    if (!this.#some(isListed)) this.#repeatAt = now + repeatTime
   }
 
   #some(predicate: (sender: Sender) => boolean): boolean {
@@ -204,20 +254,15 @@ export class LossDetector {
     return false
   }
 
-  #sender(node: string, id: number, now: number): Sender {
+  #findOrAdd(node: string, id: number, now: number): Sender {
     const key = `${node} ${id}`
     const known = this.#senders.get(key)
     if (known !== undefined) return known
     const sender: Sender = {
       node,
-      covered: 0,
-      latest: 0,
-      ahead: new Set(),
-      gap: undefined,
-      isFinished: false,
-      isReplayed: this.#expectsReplays(now),
-      unlistedAt: now,
-      isLost: false
+      batches: new ReceivedBatches(),
+      listing: { _tag: this.#expectsReplays(now) ? "Replayed" : "Unlisted", since: now },
+      isFinished: false
     }
     if (this.#senders.size < maxSenders) this.#senders.set(key, sender)
     else this.markMissed()

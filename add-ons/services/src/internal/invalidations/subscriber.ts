@@ -132,7 +132,7 @@ export const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, 
     for (const entry of yield* senders.entries) list(entry)
     detector.markSynced(now())
     const dropIfMissed = Effect.sync(() => {
-      const hasMissed = detector.check(now())
+      const hasMissed = detector.takeLoss(now())
       if (hasMissed) drop()
     })
     yield* Effect.repeat(dropIfMissed, everySecond)
