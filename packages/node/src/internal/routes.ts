@@ -5,28 +5,34 @@ import * as Layer from "effect/Layer"
 import { Dns } from "effect/net/Dns"
 import * as NetAddress from "effect/net/NetAddress"
 import * as Option from "effect/Option"
+import * as Result from "effect/Result"
 import * as Dgram from "node:dgram"
 import { BlockList, isIP, isIPv6 } from "node:net"
 import * as Os from "node:os"
-import { setTimeout } from "node:timers/promises"
+import * as RealTime from "./realTime.ts"
 
 /** Time that a name service or an extension has for its answer, in milliseconds. */
 const answerTimeout = 3000
 
-/** Sleeps in real time. Unlike `Effect.sleep`, it also ends if the program uses a `TestClock`. */
-export const sleep = (millis: number) => Effect.promise((signal) => setTimeout(millis, undefined, { signal }))
-
 /** Runs a query for addresses. Returns an empty list if the query fails, or takes longer than `answerTimeout`. */
 export const orNone = <E>(question: Effect.Effect<ReadonlyArray<string>, E>): Effect.Effect<ReadonlyArray<string>> =>
-  Effect.raceFirst(Effect.orElseSucceed(question, () => []), Effect.as(sleep(answerTimeout), []))
+  Effect.raceFirst(Effect.orElseSucceed(question, () => []), Effect.as(RealTime.sleep(answerTimeout), []))
 
-export const isUnspecified = (ip: string): boolean => isIP(ip) !== 0 && /^[0.:]+$/.test(ip)
+/** Applies a test for IP addresses to a text. Ignores a zone such as `%eth0`. The result for a host name is false. */
+const forText = (test: (ip: NetAddress.IpAddress) => boolean) => (text: string): boolean => {
+  const parsed = NetAddress.ipFromString(text.replace(/%.*/, ""))
+  return Result.isSuccess(parsed) && test(parsed.success)
+}
 
-export const isLoopback = (ip: string): boolean => ip === "::1" || ip.startsWith("127.")
+export const isUnspecified = forText(NetAddress.isUnspecified)
 
-export const isLinkLocal = (ip: string): boolean => /^(169\.254\.|fe[89ab].:)/.test(ip)
+export const isLoopback = forText(NetAddress.isLoopback)
 
-export const isPrivate = (ip: string): boolean => /^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.|f[cd]..:)/.test(ip)
+export const isLinkLocal = forText(NetAddress.isLinkLocal)
+
+export const isPrivate = forText((ip) =>
+  NetAddress.isIpv4Address(ip) ? NetAddress.isPrivate(ip) : NetAddress.isUniqueLocal(ip)
+)
 
 /** Sorts IPv4 before IPv6. */
 export const byFamily = (a: string, b: string): number => isIP(a) - isIP(b)
@@ -41,25 +47,29 @@ export const isForeign = (ip: string): boolean =>
     (interfaces) => interfaces.flatMap(([, addresses = []]) => addresses).every(({ address }) => address !== ip)
   )
 
+export interface OwnAddress {
+  readonly ip: string
+  /** True if other machines usually cannot reach this address, for example because it belongs to Docker's bridge. */
+  readonly isInternal: boolean
+}
+
+/** Matches the names of the interfaces that lead to the containers and virtual machines of this machine. */
+const containerBridge = /^(docker|podman|virbr|cni|br-[\da-f]{12})/
+
 /**
  * Returns the addresses of this machine, except loopback and link-local IPv6 addresses. The list is empty in a sandbox
  * that forbids listing the interfaces.
  */
-export const ownAddresses = Effect.sync(() => Option.getOrElse(listInterfaces(), () => [])).pipe(
-  Effect.map((interfaces) =>
-    interfaces.flatMap(([name, addresses = []]) =>
-      addresses.filter(({ address }) => !isLoopback(address) && !(isIPv6(address) && isLinkLocal(address))).map((
-        { address, internal }
-      ) => ({
-        ip: address,
-        /**
-         * True if other machines usually cannot reach this address, for example because it belongs to Docker's bridge.
-         */
-        isInternal: internal || isLinkLocal(address) || /^(docker|podman|virbr|cni|br-[\da-f]{12})/.test(name)
-      }))
-    )
-  )
-)
+export const ownAddresses = Effect.sync(() => {
+  const found: Array<OwnAddress> = []
+  for (const [name, addresses = []] of Option.getOrElse(listInterfaces(), () => [])) {
+    for (const { address: ip, internal } of addresses) {
+      if (isLoopback(ip) || (isIPv6(ip) && isLinkLocal(ip))) continue
+      found.push({ ip, isInternal: internal || isLinkLocal(ip) || containerBridge.test(name) })
+    }
+  }
+  return found
+})
 
 /** Returns the addresses of a name or of an IP address. Like the transport, it uses the `Dns` service if there is one. */
 export const lookup = Effect.fnUntraced(function*(host: string) {
@@ -88,6 +98,9 @@ const nearestTo = Effect.fnUntraced(function*(target: string) {
   return undefined
 })
 
+/** The port of the discard protocol. Any port would do, because nothing is sent. */
+const discardPort = 9
+
 /** Returns the address from which this machine sends to `target`, or `undefined` if it has no route. */
 export const sourceFor = (target: string): Effect.Effect<string | undefined> =>
   Effect.acquireUseRelease(
@@ -98,7 +111,7 @@ export const sourceFor = (target: string): Effect.Effect<string | undefined> =>
         new Promise<void>((resolve, reject) =>
           socket.on("error", reject).bind(
             { port: 0, exclusive: true },
-            () => socket.once("connect", resolve).connect(9, target)
+            () => socket.once("connect", resolve).connect(discardPort, target)
           )
         ).then(() => socket.address().address)
       ),
