@@ -27,39 +27,57 @@ const maxRelays = 4
 /** The time that a relay waits for the answers of its members, in milliseconds. */
 const relayTimeout = 2000
 
+/** The size limit for the answer of a relay, which contains the documents of all its members. */
+const maxRelayMebibytes = 96
+
+interface FailedTarget {
+  readonly target: Target
+  readonly error: RequestError
+}
+
+const isFromSameNode = ({ document: a }: Answer, { document: b }: Answer): boolean =>
+  a.name === b.name && a.address === b.address && a.startedAt === b.startedAt
+
+/** Leaves out the local nodes that have stopped since they were listed, because their silence is no problem. */
+const withoutStoppedNodes = Effect.fnUntraced(function*(failures: ReadonlyArray<FailedTarget>) {
+  if (failures.length === 0) return failures
+  const running = new Set((yield* localNodes).map(({ socket }) => socket))
+  return failures.filter(({ target }) => target._tag !== "Local" || running.has(target.socket))
+})
+
 /** Asks each target for its status document. Fails if no target answers. */
 export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) {
   const request = { path: "/status", answer: Status.Document, timeout }
   const ask = Effect.fnUntraced(function*(target: Target) {
     const askedAt = yield* Clock.currentTimeMillis
     const body = yield* fetchBody(target, request)
-    return { target, body, askedAt, receivedAt: yield* Clock.currentTimeMillis }
+    return { body, askedAt, receivedAt: yield* Clock.currentTimeMillis }
   })
-  const asked = yield* targets
-  const received = yield* Effect.forEach(asked, (target) => Effect.result(ask(target)), { concurrency })
+  const received = yield* Effect.forEach(
+    yield* targets,
+    (target) => Effect.map(Effect.result(ask(target)), (response) => ({ target, response })),
+    { concurrency }
+  )
   // Decode only after all answers have arrived. Otherwise the decoding would add to the measured response times.
-  const results = yield* Effect.forEach(received, (result) =>
-    Effect.fromResult(result).pipe(
-      Effect.flatMap(({ body, ...rest }) =>
-        Effect.map(decodeBody(rest.target, request, body), (document): Answer => ({ ...rest, document }))
+  const answers: Array<Answer> = []
+  const failures: Array<FailedTarget> = []
+  for (const { response, target } of received) {
+    const result = yield* Effect.fromResult(response).pipe(
+      Effect.flatMap(({ body, ...times }) =>
+        Effect.map(decodeBody(target, request, body), (document): Answer => ({ target, ...times, document }))
       ),
       Effect.result
-    ))
-  // Do not report an error for a local node that has stopped since it was listed.
-  const running = results.some(Result.isFailure) ? new Set((yield* localNodes).map(({ socket }) => socket)) : undefined
-  const isGone = (target: Target) => target._tag === "Local" && running?.has(target.socket) === false
-  const errors: Array<RequestError> = results.flatMap((result, index) =>
-    Result.isFailure(result) && !isGone(asked[index]!) ? [result.failure] : []
-  )
-  // Remove duplicates, because several URLs can lead to the same node.
-  const answers = Arr.dedupeWith(
-    results.filter(Result.isSuccess).map(({ success }) => success),
-    ({ document: a }, { document: b }) => a.name === b.name && a.address === b.address && a.startedAt === b.startedAt
-  )
-  if (answers.length > 0) return { answers, errors }
+    )
+    if (Result.isSuccess(result)) answers.push(result.success)
+    else failures.push({ target, error: result.failure })
+  }
+  const silentTargets = yield* withoutStoppedNodes(failures)
   // Report a target that has an address, because its error, such as a wrong token, is the one that the user must repair.
-  const attempted = results.filter((_, index) => asked[index]!._tag !== "Unresolved")
-  return yield* toFailure(attempted.find(Result.isFailure)!.failure)
+  // A `Source` always has such a target.
+  const attempted = failures.find(({ target }) => target._tag !== "Unresolved")
+  if (answers.length === 0 && attempted !== undefined) return yield* toFailure(attempted.error)
+  // Remove duplicates, because several URLs can lead to the same node.
+  return { answers: Arr.dedupeWith(answers, isFromSameNode), silentTargets }
 })
 
 /**
@@ -73,26 +91,53 @@ const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report =
   receivedAt: report.receivedAt - relay.document.writtenAt + relay.receivedAt
 })
 
-const hostOf = (address: string): string => /^(?:https?:\/\/)?(\[.*\]|[^:/]*)/.exec(address)![1]!
+/** Returns the host of a member's address. For example, `[fd00::5]:7946` gives `fd00::5`. */
+const hostOfMember = (address: string): string => address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")
+
+/** Returns the host by which a target can be matched with a member, if it has one. */
+const hostOfTarget = (target: Target): string | undefined => {
+  switch (target._tag) {
+    case "Local":
+      return undefined
+    case "Unresolved":
+      return new URL(target.name).hostname
+    case "Remote":
+      return target.address === "127.0.0.1" || target.address === "::1" ? undefined : target.address
+  }
+}
 
 /**
  * Replaces the URL of a silent target with the name of its member, where that is unambiguous. For example,
  * `http://10.0.0.5:8080` becomes `node-3` if that is the only member at 10.0.0.5 that has not answered. Loopback URLs
  * stay as they are, because a loopback address does not identify a node.
  */
-const withNames = (silent: ReadonlyArray<Overview.Silent>, reports: ReadonlyArray<Overview.Report>) => {
+const withNames = (silent: ReadonlyArray<FailedTarget>, reports: ReadonlyArray<Overview.Report>) => {
   const answering = new Set(reports.map(({ document }) => document.name))
   const missing = reports.flatMap(({ document }) =>
     document.members.filter(({ name, status }) => status !== "Left" && !answering.has(name))
   )
-  const named = silent.map((entry) => {
-    if (!/^https?:\/\/(?!127\.0\.0\.1\b|\[::1\])/.test(entry.name)) return entry
+  return silent.map(({ error, target }): Overview.Silent => {
+    const host = hostOfTarget(target)
     const [name, ...others] = new Set(
-      missing.filter(({ address }) => hostOf(address) === hostOf(entry.name)).map(({ name }) => name)
+      missing.filter(({ address }) => hostOfMember(address) === host).map(({ name }) => name)
     )
-    return name === undefined || others.length > 0 ? entry : { name, reason: `${entry.reason} (${entry.name})` }
+    if (name === undefined || others.length > 0) return { name: target.name, reason: error.problem }
+    return { name, reason: `${error.problem} (${target.name})` }
   })
-  return Arr.dedupeWith(named, (a, b) => a.name === b.name)
+}
+
+/** Asks a relay for the documents of its members. If the relay fails, the members in `missing` count as silent. */
+const askThroughRelay = (relay: Answer, missing: ReadonlyArray<{ readonly name: string }>, { timeout }: Source) => {
+  const request = {
+    path: "/overview",
+    answer: Overview.Document,
+    timeout: timeout + relayTimeout,
+    maxMebibytes: maxRelayMebibytes
+  }
+  return Effect.catch(send(relay.target, request), ({ problem }) => {
+    const reason = `${relay.document.name} should have asked it, but ${problem}`
+    return Effect.succeed({ reports: [], silent: missing.map(({ name }) => ({ name, reason })) })
+  })
 }
 
 /**
@@ -100,26 +145,20 @@ const withNames = (silent: ReadonlyArray<Overview.Silent>, reports: ReadonlyArra
  * silent for one relay is not asked through another.
  */
 export const gather = Effect.fnUntraced(function*(source: Source) {
-  const { answers, errors } = yield* askAll(source)
+  const { answers, silentTargets } = yield* askAll(source)
   const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)
-  const silent: Array<Overview.Silent> = errors.map(({ problem, target }) => ({ name: target, reason: problem }))
-  const covered = new Set([...reports.map(({ document }) => document.name), ...silent.map(({ name }) => name)])
+  const silentMembers: Array<Overview.Silent> = []
+  const covered = new Set([
+    ...reports.map(({ document }) => document.name),
+    ...silentTargets.map(({ target }) => target.name)
+  ])
   let relays = 0
   for (const relay of answers) {
     const missing = relay.document.members.filter(({ name, status }) => isLive(status) && !covered.has(name))
     if (missing.length === 0) continue
     relays++
-    if (relays > maxRelays) continue
-    const request = {
-      path: "/overview",
-      answer: Overview.Document,
-      timeout: source.timeout + relayTimeout,
-      maxSize: 96
-    }
-    const relayed = yield* Effect.catch(send(relay.target, request), ({ problem }) => {
-      const reason = `${relay.document.name} should have asked it, but ${problem}`
-      return Effect.succeed({ reports: [], silent: missing.map(({ name }) => ({ name, reason })) })
-    })
+    if (relays > maxRelays) break
+    const relayed = yield* askThroughRelay(relay, missing, source)
     for (const report of relayed.reports) {
       if (covered.has(report.document.name)) continue
       covered.add(report.document.name)
@@ -128,10 +167,11 @@ export const gather = Effect.fnUntraced(function*(source: Source) {
     for (const entry of relayed.silent) {
       if (covered.has(entry.name)) continue
       covered.add(entry.name)
-      silent.push(entry)
+      silentMembers.push(entry)
     }
   }
-  return { answers, overview: Overview.compare(reports, withNames(silent, reports)) }
+  const silent = Arr.dedupeWith([...withNames(silentTargets, reports), ...silentMembers], (a, b) => a.name === b.name)
+  return { answers, overview: Overview.compare(reports, silent) }
 })
 
 export const overviewOf = (source: Source) => Effect.map(gather(source), ({ overview }) => overview)

@@ -28,8 +28,8 @@ export interface Request<A> {
   readonly answer: Schema.Codec<A, unknown>
   /** In milliseconds. */
   readonly timeout: number
-  /** Maximum size of the answer, in mebibytes. Default: 4. */
-  readonly maxSize?: number
+  /** Maximum size of the answer. Default: 4. */
+  readonly maxMebibytes?: number
 }
 
 const optionsOf = (target: Exclude<Target, { readonly _tag: "Unresolved" }>, path: string) => {
@@ -44,7 +44,7 @@ const optionsOf = (target: Exclude<Target, { readonly _tag: "Unresolved" }>, pat
   }
 }
 
-const exchange = (target: Target, { maxSize = 4, method, path }: Request<unknown>) =>
+const exchange = (target: Target, { maxMebibytes = 4, method, path }: Request<unknown>) =>
   Effect.callback<{ readonly status: number; readonly body: string }, RequestError>((resume, signal) => {
     const fail = (problem: string) => resume(Effect.fail(new RequestError({ target: target.name, problem })))
     if (target._tag === "Unresolved") return fail("its name has no address")
@@ -55,11 +55,11 @@ const exchange = (target: Target, { maxSize = 4, method, path }: Request<unknown
       let size = 0
       response.on("error", onError).on("data", (chunk: Buffer) => {
         size += chunk.length
-        if (size <= maxSize * 1024 * 1024) {
+        if (size <= maxMebibytes * 1024 * 1024) {
           chunks.push(chunk)
           return
         }
-        fail(`its answer is larger than ${maxSize} MiB`)
+        fail(`its answer is larger than ${maxMebibytes} MiB`)
         response.destroy()
       })
       response.on(
