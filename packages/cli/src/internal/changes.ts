@@ -5,8 +5,10 @@
 import type * as Overview from "@effect-gossip/core/Overview"
 import type { Event, Problem } from "@effect-gossip/core/Status"
 
+type SeenEvent = { readonly _tag: "Event"; readonly seenBy: string } & Event
+
 export type Change =
-  | { readonly _tag: "Event"; readonly seenBy: string } & Event
+  | SeenEvent
   | { readonly _tag: "Problem" | "Solved"; readonly at: number } & Problem
 
 /** If several nodes report the same event within this many milliseconds, only the first report is shown. */
@@ -15,11 +17,16 @@ const duplicateWindow = 30_000
 /** Identifies a problem across overviews. The key leaves out the message, which can contain figures that change. */
 const keyOfProblem = ({ about, kind, nodes }: Problem): string => JSON.stringify([kind, about, nodes])
 
+/** Identifies an event across nodes, which see it at different times. */
 const keyOfEvent = ({ kind, message, node }: Event): string => JSON.stringify([kind, node, message])
+
+/** Identifies an event across the status documents of one node. */
+const idOf = (event: Event): string => `${event.at} ${keyOfEvent(event)}`
 
 export class Changes {
   /** The events in the last status document of each node. A node that does not answer keeps its earlier entry. */
-  #known: Map<string, ReadonlySet<string>> | undefined
+  #known = new Map<string, ReadonlySet<string>>()
+  #isFirstOverview = true
   #problems = new Map<string, Problem>()
   /** The events that were shown recently, with the nodes that have reported them. */
   readonly #shown = new Map<string, { readonly at: number; readonly by: Set<string> }>()
@@ -33,35 +40,46 @@ export class Changes {
     this.#problems = after
     const only = (_tag: "Problem" | "Solved", these: typeof after, others: typeof after): Array<Change> =>
       [...these].flatMap(([key, problem]) => others.has(key) ? [] : [{ _tag, at: now, ...problem }])
-    return [...this.#events(overview, now), ...only("Solved", before, after), ...only("Problem", after, before)]
+    const newEvents = this.#isFirstOverview ? [] : overview.reports.flatMap((report) => this.#newEventsOf(report))
+    this.#isFirstOverview = false
+    this.#rememberEvents(overview)
+    const events = this.#dropDuplicates(newEvents.sort((a, b) => a.at - b.at), now)
+    return [...events, ...only("Solved", before, after), ...only("Problem", after, before)]
   }
 
-  #events({ reports, silent }: Overview.Document, now: number): Array<Change> {
-    const before = this.#known
-    const known = new Map<string, ReadonlySet<string>>()
-    this.#known = known
-    for (const { name } of silent) if (before?.has(name)) known.set(name, before.get(name)!)
+  /** Returns the events that the previous document of a node lacked, with their times on the clock of this process. */
+  #newEventsOf({ document: { events, name, writtenAt }, receivedAt }: Overview.Report): Array<SeenEvent> {
+    const known = this.#known.get(name)
+    // From a node that has just appeared, show only the events about itself. Its other events say that it has learned
+    // of the existing members, which is not new.
+    const isNew = (event: Event) => known === undefined ? event.node === name : !known.has(idOf(event))
+    return events.filter(isNew).map((event) => ({
+      _tag: "Event",
+      ...event,
+      at: event.at - writtenAt + receivedAt,
+      seenBy: name
+    }))
+  }
+
+  #rememberEvents({ reports, silent }: Overview.Document): void {
+    const silentNames = new Set(silent.map(({ name }) => name))
+    this.#known = new Map([...this.#known].filter(([name]) => silentNames.has(name)))
+    for (const { document } of reports) this.#known.set(document.name, new Set(document.events.map(idOf)))
+  }
+
+  /** Leaves out the events that another node has just reported. If one node repeats an event, it has happened again. */
+  #dropDuplicates(events: ReadonlyArray<SeenEvent>, now: number): Array<SeenEvent> {
     for (const [key, { at }] of this.#shown) if (now - at > duplicateWindow) this.#shown.delete(key)
-    const fresh = reports.flatMap(({ document: { events, name, writtenAt }, receivedAt }) => {
-      const keys = events.map((event) => `${event.at} ${keyOfEvent(event)}`)
-      const old = before?.get(name)
-      known.set(name, new Set(keys))
-      return events
-        // From a node that has just appeared, show only the events about itself. Its other events say that it has
-        // learned of the existing members, which is not new.
-        .filter((event, index) =>
-          old === undefined ? before !== undefined && event.node === name : !old.has(keys[index]!)
-        )
-        .map((event) => ({ _tag: "Event" as const, ...event, at: event.at - writtenAt + receivedAt, seenBy: name }))
-    })
-    return fresh.sort((a, b) => a.at - b.at).filter((event) => {
+    const kept: Array<SeenEvent> = []
+    for (const event of events) {
       const shown = this.#shown.get(keyOfEvent(event))
       if (shown !== undefined && !shown.by.has(event.seenBy)) {
         shown.by.add(event.seenBy)
-        return false
+      } else {
+        this.#shown.set(keyOfEvent(event), { at: now, by: new Set([event.seenBy]) })
+        kept.push(event)
       }
-      this.#shown.set(keyOfEvent(event), { at: now, by: new Set([event.seenBy]) })
-      return true
-    })
+    }
+    return kept
   }
 }
