@@ -87,7 +87,8 @@ export const makeMemory: Effect.Effect<LeaseStore["Service"]> = Effect.sync(() =
     compareAndSet: (key, expected, value) =>
       Effect.sync(() => {
         if (entries.get(key)?.version !== expected) return Option.none()
-        const version = String(++writes)
+        writes++
+        const version = String(writes)
         entries.set(key, { key, value, version })
         return Option.some(version)
       }),

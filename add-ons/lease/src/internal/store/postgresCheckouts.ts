@@ -46,7 +46,11 @@ interface Pending {
 /** How long the driver gets to cancel a statement before its connection closes, in milliseconds. */
 const cancelTimeout = 250
 
-const isReadOnly = ({ reason: { cause } }: SqlError) => Predicate.hasProperty(cause, "code") && cause.code === "25006"
+/** The error code with which a read-only server refuses a write. */
+const readOnlyTransaction = "25006"
+
+const isReadOnly = ({ reason: { cause } }: SqlError) =>
+  Predicate.hasProperty(cause, "code") && cause.code === readOnlyTransaction
 
 const message = "the connection leads to a former database server"
 const lost = Effect.fail(new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) }))

@@ -103,28 +103,32 @@ const onConflict = { times: 10, while: (error: SqlError) => error.reason._tag ==
  *   pool. If the pool has no more than `spare` connections, it keeps none.
  * - `pooled` takes a connection from the pool for each use.
  */
-export const postgres: (
+export const postgres = Effect.fnUntraced(function*(
   sql: SqlClient,
-  options: { readonly spare: number }
-) => Effect.Effect<{ readonly dedicated: WithConnection; readonly pooled: WithConnection }, never, Scope.Scope> = Effect
-  .fnUntraced(function*(sql, { spare }) {
-    const isPool = yield* PostgresPool.isPool(sql)
-    const connect = isPool ? (yield* PostgresPool.make(sql, probeTimeout)).connect : sql.reserve
-    const dedicated = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
-    const mutex = yield* Semaphore.make(1)
-    const own = Effect.map(Effect.andThen(mutex.takeScoped(1), RcRef.get(dedicated)), (connection) => ({
-      connection,
-      drop: RcRef.invalidate(dedicated)
-    }))
-    const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
-    // If the dedicated connection stays busy for `maxQueueTime`, also ask the pool, and use the connection that is free
-    // first. A connection runs one statement at a time, so on a slow server each queued statement would wait for all
-    // those before it.
-    const either = Effect.raceFirst(own, pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never)))
-    const lend = (reserve: typeof pooled): WithConnection => (use) =>
-      Effect.scoped(Effect.flatMap(
-        reserve,
-        ({ connection, drop }) => use(connection).pipe(Effect.retry(onConflict), Effect.onError(() => drop))
-      ))
-    return { dedicated: lend((yield* PostgresPool.statsOf(sql)).max > spare ? either : pooled), pooled: lend(pooled) }
-  })
+  { spare }: { readonly spare: number }
+): Effect.fn.Return<{ readonly dedicated: WithConnection; readonly pooled: WithConnection }, never, Scope.Scope> {
+  const isPool = yield* PostgresPool.isPool(sql)
+  const connect = isPool ? (yield* PostgresPool.make(sql, probeTimeout)).connect : sql.reserve
+  const dedicated = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
+  const mutex = yield* Semaphore.make(1)
+  // `drop` runs after an error, so that the next statement gets a new connection.
+  const own = Effect.map(Effect.andThen(mutex.takeScoped(1), RcRef.get(dedicated)), (connection) => ({
+    connection,
+    drop: RcRef.invalidate(dedicated)
+  }))
+  const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
+  // If the dedicated connection stays busy for `maxQueueTime`, also ask the pool, and use the connection that is free
+  // first. A connection runs one statement at a time, so on a slow server each queued statement would wait for all
+  // those before it.
+  const dedicatedOrPooled = Effect.raceFirst(
+    own,
+    pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never))
+  )
+  const lend = (reserve: typeof pooled): WithConnection => (use) =>
+    Effect.scoped(Effect.flatMap(
+      reserve,
+      ({ connection, drop }) => use(connection).pipe(Effect.retry(onConflict), Effect.onError(() => drop))
+    ))
+  const canKeepOne = (yield* PostgresPool.statsOf(sql)).max > spare
+  return { dedicated: lend(canKeepOne ? dedicatedOrPooled : pooled), pooled: lend(pooled) }
+})

@@ -46,7 +46,8 @@ export const make = Effect.fnUntraced(function*(
   const write = Effect.fnUntraced(function*(isStarving: boolean) {
     // Use a new key for each attempt to create a session, so that a delayed write cannot bring back a deleted session.
     const key = record?.key ?? sessionPrefix + (yield* randomId)
-    const value = encodeSession({ node, address, duration, renewal: renewal++, isStarving })
+    const value = encodeSession({ node, address, duration, renewal, isStarving })
+    renewal++
     const sentAt = now()
     const version = yield* store.compareAndSet(key, record?.version, value)
     if (Option.isNone(version)) return false
