@@ -1,0 +1,36 @@
+/** Checks the arguments that an application passes to the methods of a node. */
+import { invalidOption } from "./errors.ts"
+
+/**
+ * Throws `InvalidOption` unless an argument has the expected type. A caller in plain JavaScript has no compiler that
+ * checks the type.
+ */
+export const expectType = (type: "string" | "function", name: string, value: unknown): void => {
+  if (typeof value !== type) throw invalidOption(`${name} must be a ${type}, but it has the type ${typeof value}`)
+}
+
+/** Throws `InvalidOption` unless the options of a call are missing, or are an object with only known fields. */
+export const expectOptions = <Options extends object>(
+  call: string,
+  options: Options | undefined,
+  known: ReadonlyArray<NoInfer<keyof Options>>
+): void => {
+  if (options === undefined) return
+  // The tag also reveals objects such as a `Date` or an `AbortSignal`, which have no fields that we could refuse.
+  const type = Object.prototype.toString.call(options).slice("[object ".length, -1)
+  if (type !== "Object") {
+    throw invalidOption(`the options of ${call} have the type ${type}. Pass an object: { ${known.join(", ")} }`)
+  }
+  const unknown = Object.keys(options).filter((name) => !known.includes(name as keyof Options))
+  if (unknown.length === 0) return
+  throw invalidOption(`${call} has no option ${unknown.join(" or ")}. Its options are: ${known.join(", ")}`)
+}
+
+/**
+ * Throws `InvalidOption` unless the option `signal` is missing or is a signal. A common mistake is to pass the
+ * `AbortController` instead of its signal.
+ */
+export const expectSignal = (signal: AbortSignal | undefined): void => {
+  if (!signal || typeof signal.addEventListener === "function") return
+  throw invalidOption("the option signal must be an AbortSignal, such as the field signal of an AbortController")
+}
