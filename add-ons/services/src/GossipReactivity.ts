@@ -104,7 +104,10 @@ const make = Effect.gen(function*() {
   const recent = new Set<string>()
   const remember = (text: string): void => {
     recent.delete(text)
-    if (recent.add(text).size > maxRecentKeys) recent.delete(recent.values().next().value!)
+    recent.add(text)
+    if (recent.size <= maxRecentKeys) return
+    const [oldest] = recent
+    recent.delete(oldest!)
   }
   const rerun = (texts: ReadonlyArray<string>) =>
     local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))

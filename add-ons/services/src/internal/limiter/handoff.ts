@@ -27,6 +27,7 @@ import * as Semaphore from "effect/Semaphore"
 import { monotonicTime } from "../monotonicTime.ts"
 import { makeWorker } from "../worker.ts"
 import type { Counts, Entry } from "./counts.ts"
+import type { KeyOwners } from "./keyOwners.ts"
 import { maxBatch } from "./messages.ts"
 import type { Peers } from "./peers.ts"
 
@@ -42,6 +43,13 @@ const handoffGracePeriod = "1 second"
 /** Minimum time between two scans of the counts in the background. */
 const scanInterval = "200 millis"
 
+/** A peer has at least this many milliseconds to merge a batch of counts, even if checks have a shorter timeout. */
+const minMergeTimeout = 1000
+
+/** How often, and for how long, a joining node greets a peer that does not answer. */
+const greetingInterval = "100 millis"
+const greetingTimeout = "3 seconds"
+
 const concurrently = { concurrency: "unbounded", discard: true } as const
 
 export type CountHandoff = Effect.Success<ReturnType<typeof make>>
@@ -54,15 +62,23 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
 
   const send = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
     const batch = counts.read(entries.map(([key]) => key), now())
-    const role = yield* peers.call(owner, Math.max(timeout, 1000), (peer, role) => peer.merge({ role, counts: batch }))
+    const role = yield* peers.call(
+      owner,
+      Math.max(timeout, minMergeTimeout),
+      (peer, role) => peer.merge({ role, counts: batch })
+    )
     if (role === "Leaving") return yield* peers.recordRole(owner, role)
     for (const [, entry] of entries) entry.knownTo = owner
   }, Effect.ignore())
 
   const scan = Effect.gen(function*() {
+    // Limit the scan to the current number of counts, because new checks could otherwise prolong it without end.
     for (const page of Iterable.chunksOf(Iterable.take(counts.entries, counts.entries.size), maxBatch)) {
       const owners = peers.owners()
-      const misplaced = page.filter(([key, { knownTo }]) => ![peers.self, knownTo].includes(owners.ownerOf(key)))
+      const misplaced = page.filter(([key, { knownTo }]) => {
+        const owner = owners.ownerOf(key)
+        return owner !== peers.self && owner !== knownTo
+      })
       const groups = Object.entries(Arr.groupBy(misplaced, ([key]) => owners.ownerOf(key)))
       yield* Effect.forEach(groups, ([owner, entries]) => send(owner, entries), concurrently)
       yield* Effect.yieldNow
@@ -71,22 +87,24 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
 
   /** Sends each count that its owner may lack. Starts again if the owners change in the meantime. */
   const push = lock.withPermit(Effect.gen(function*() {
-    for (let scanned; scanned !== peers.owners();) {
+    let scanned: KeyOwners | undefined
+    while (scanned !== peers.owners()) {
       scanned = peers.owners()
       yield* scan
     }
   }))
   const schedule = yield* makeWorker(Effect.andThen(push, Effect.sleep(scanInterval)))
 
-  const request = (name: string) =>
+  const requestCounts = (name: string) =>
     Effect.ignore(peers.call(name, handoffTimeout, (peer, role) => peer.handOver({ role })))
-  const release = (name: string) => Effect.delay(Effect.sync(() => formerOwners.delete(name)), handoffGracePeriod)
+  const dropSourceLater = (name: string) =>
+    Effect.delay(Effect.sync(() => formerOwners.delete(name)), handoffGracePeriod)
 
   peers.onChange((newOwner) => {
     schedule()
     if (newOwner === undefined || peers.role() !== "Owner") return
     formerOwners.add(newOwner)
-    runForPeer(newOwner, Effect.andThen(request(newOwner), release(newOwner)))
+    runForPeer(newOwner, Effect.andThen(requestCounts(newOwner), dropSourceLater(newOwner)))
   })
 
   // Greets a peer repeatedly until it answers, because a member refuses calls until it has learned of this node.
@@ -94,9 +112,9 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     peers.greet(name).pipe(
       Effect.repeat({
         until: (hasAnswered) => hasAnswered || !peers.owners().peers.includes(name),
-        schedule: Schedule.spaced("100 millis")
+        schedule: Schedule.spaced(greetingInterval)
       }),
-      Effect.timeoutOption("3 seconds")
+      Effect.timeoutOption(greetingTimeout)
     )
 
   return {
@@ -115,7 +133,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
       const names = peers.owners().peers
       for (const name of names) formerOwners.add(name)
       yield* peers.become("Owner")
-      const takeOver = (name: string) => Effect.map(request(name), () => runForPeer(name, release(name)))
+      const takeOver = (name: string) => Effect.map(requestCounts(name), () => runForPeer(name, dropSourceLater(name)))
       yield* Effect.forEach(names, takeOver, concurrently)
     }),
 

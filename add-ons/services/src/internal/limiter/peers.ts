@@ -57,26 +57,28 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   const roles = new Map<string, Role>([[self, "Joining"]])
   const unreachable = new Set<string>()
   const listeners: Array<Listener> = []
+  /** Computed on demand, and discarded at each change. */
   let owners: KeyOwners | undefined
   const role = () => roles.get(self)!
 
-  const changed = (newOwner?: string) => {
+  const announceChange = (newOwner?: string) => {
     owners = undefined
     for (const listener of listeners) listener(newOwner)
   }
 
-  const set = (name: string, next: Role | undefined) => {
+  /** Sets the role of a node. Without a role, the node is removed. */
+  const setRole = (name: string, next: Role | undefined) => {
     const previous = roles.get(name)
     if (next === previous) return
     if (next === undefined) roles.delete(name)
     else roles.set(name, next)
     unreachable.delete(name)
-    changed(previous === undefined && next === "Owner" ? name : undefined)
+    announceChange(previous === undefined && next === "Owner" ? name : undefined)
   }
 
-  const refresh = (name: string) =>
-    name === self ? Effect.void : Effect.map(Effect.orDie(presence.of(name)), ([entry]) => set(name, entry?.value))
-  yield* presence.listen(({ owner }) => refresh(owner))
+  const readPresence = (name: string) =>
+    name === self ? Effect.void : Effect.map(Effect.orDie(presence.of(name)), ([entry]) => setRole(name, entry?.value))
+  yield* presence.listen(({ owner }) => readPresence(owner))
 
   const greet = (name: string) =>
     Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), failAfter(answerTime))))
@@ -85,17 +87,18 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   // the failure detector also probes through other members, so a member can be alive while direct calls to it fail.
   const recover = Effect.fnUntraced(function*(name: string) {
     while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
-    if (unreachable.delete(name)) changed()
+    if (unreachable.delete(name)) announceChange()
   })
 
+  const firstRetryDelay = answerTime / 10
   const markUnreachable = Effect.fnUntraced(function*(name: string, problem: string) {
     if (unreachable.has(name) || !roles.has(name)) return
     unreachable.add(name)
-    changed()
+    announceChange()
     if (roles.get(name) === "Owner" && role() === "Owner") {
       yield* Effect.logWarning(`this node sends no rate limit checks to ${name} until it answers again: ${problem}`)
     }
-    yield* FiberMap.run(recoveries, name, Effect.delay(recover(name), answerTime / 10))
+    yield* FiberMap.run(recoveries, name, Effect.delay(recover(name), firstRetryDelay))
   }, Effect.uninterruptible)
 
   return {
@@ -115,19 +118,19 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
       Effect.tapError(() => Effect.sleep(retryInterval)),
       Effect.eventually,
       Effect.andThen(Effect.orDie(presence.entries)),
-      Effect.flatMap(Effect.forEach(({ owner }) => refresh(owner)))
+      Effect.flatMap(Effect.forEach(({ owner }) => readPresence(owner)))
     ),
 
     become: Effect.fnUntraced(function*(next: Role) {
-      set(self, next)
+      setRole(self, next)
       yield* Effect.ignore(presence.set("role", next))
     }),
 
     /** Records the role that a peer has stated in a call. */
     recordRole: Effect.fnUntraced(function*(name: string, stated: Role) {
       if (name === self || roles.get(name) === stated) return
-      set(name, stated)
-      yield* FiberMap.run(roleRefreshes, name, Effect.delay(refresh(name), statedRoleLifetime))
+      setRole(name, stated)
+      yield* FiberMap.run(roleRefreshes, name, Effect.delay(readPresence(name), statedRoleLifetime))
     }),
 
     /** Calls a peer. If the call fails or takes more than `millis`, the peer counts as unreachable. */

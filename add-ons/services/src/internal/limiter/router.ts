@@ -75,7 +75,7 @@ class RecentAnswers {
    * Returns the answers for one batch of checks, by their index in the batch. `trip` is the id of the batch. The caller
    * may add up to `count` answers to the map.
    */
-  of(trip: string, count: number): Map<number, Answer> {
+  reserve(trip: string, count: number): Map<number, Answer> {
     const answers = this.#current.get(trip) ?? this.#previous.get(trip) ?? new Map()
     if (this.#size >= maxRecentAnswers) {
       this.#previous = this.#current
@@ -88,11 +88,53 @@ class RecentAnswers {
   }
 }
 
+/**
+ * Collects the checks of this node into batches, and passes each batch to `route`. When the scope closes, the checks
+ * that still wait are answered from the counts of this node.
+ */
+const makeQueue = Effect.fnUntraced(
+  function*(counts: Counts, route: (batch: Batch, trip: Trip) => Effect.Effect<void>, timeout: number) {
+    const now = yield* monotonicTime
+    const scope = yield* Effect.scope
+    const queue: Array<Waiting> = []
+    const unanswered = new Set<Waiting>()
+    const origin = (yield* uniqueId).toString(36)
+    let trips = 0
+    let isClosed = false
+    yield* Effect.addFinalizer(() =>
+      Effect.sync(() => {
+        isClosed = true
+        for (const { check, complete } of unanswered) complete(counts.consume(check, now()))
+      })
+    )
+    const flush = yield* makeWorker(Effect.suspend(() => {
+      const newTrip = () => ({ id: `${origin} ${trips++}`, hops: 0, deadline: now() + timeout })
+      const start = (batch: Batch) => Effect.forkIn(route(batch, newTrip()), scope, { startImmediately: true })
+      return Effect.forEach(Arr.chunksOf(queue.splice(0), maxBatch), start)
+    }))
+
+    const enqueue = (check: Check) =>
+      Effect.callback<Answer>((resume) => {
+        const waiting: Waiting = {
+          index: queue.length % maxBatch,
+          check,
+          complete: (answer) => {
+            if (unanswered.delete(waiting)) resume(Effect.succeed(answer))
+          }
+        }
+        unanswered.add(waiting)
+        queue.push(waiting)
+        flush()
+      })
+
+    return { enqueue, isClosed: () => isClosed }
+  }
+)
+
 export type Router = Effect.Success<ReturnType<typeof make>>
 
 export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, handoff: CountHandoff, timeout: number) {
   const now = yield* monotonicTime
-  const scope = yield* Effect.scope
   const recent = new RecentAnswers()
   const timeFor = (fraction: number, { deadline }: Trip) => Math.min(fraction * timeout, deadline - now())
 
@@ -103,7 +145,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
 
   const countHere = (batch: Batch, trip: Trip): void => {
     const time = now()
-    const answers = recent.of(trip.id, batch.length)
+    const answers = recent.reserve(trip.id, batch.length)
     for (const { check, complete, index } of batch) {
       const answer = answers.get(index) ?? counts.consume(check, time)
       answers.set(index, answer)
@@ -173,43 +215,14 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
       )
     })
 
-  const queue: Array<Waiting> = []
-  const unanswered = new Set<Waiting>()
-  const origin = (yield* uniqueId).toString(36)
-  let trips = 0
-  let isClosed = false
-  yield* Effect.addFinalizer(() =>
-    Effect.sync(() => {
-      isClosed = true
-      for (const { check, complete } of unanswered) complete(counts.consume(check, now()))
-    })
-  )
-  const flush = yield* makeWorker(Effect.suspend(() => {
-    const newTrip = () => ({ id: `${origin} ${trips++}`, hops: 0, deadline: now() + timeout })
-    const start = (batch: Batch) => Effect.forkIn(route(batch, newTrip()), scope, { startImmediately: true })
-    return Effect.forEach(Arr.chunksOf(queue.splice(0), maxBatch), start)
-  }))
-
-  const enqueue = (check: Check) =>
-    Effect.callback<Answer>((resume) => {
-      const waiting: Waiting = {
-        index: queue.length % maxBatch,
-        check,
-        complete: (answer) => {
-          if (unanswered.delete(waiting)) resume(Effect.succeed(answer))
-        }
-      }
-      unanswered.add(waiting)
-      queue.push(waiting)
-      flush()
-    })
+  const queue = yield* makeQueue(counts, route, timeout)
 
   return {
     /** Answers a check of this node within the timeout. */
     check: (check: Check): Effect.Effect<Answer> =>
       Effect.suspend(() => {
         const isOwn = nextHop(check, 0) === peers.self && handoff.sources().length === 0
-        return isOwn || isClosed ? Effect.succeed(counts.consume(check, now())) : enqueue(check)
+        return isOwn || queue.isClosed() ? Effect.succeed(counts.consume(check, now())) : queue.enqueue(check)
       }),
 
     /** Answers the checks of a peer. */
