@@ -35,6 +35,7 @@ export const count = (number: number, noun: string): string => `${number} ${noun
 
 /** Lists the first `limit` names and counts the others, as in `a, b, c and 2 more`. */
 export const listNames = (names: ReadonlyArray<string>, limit = 3): string => {
+  // Show a single further name too, because "and 1 more" would not be shorter.
   const shown = names.slice(0, names.length > limit + 1 ? limit : undefined).map((name) => shorten(name))
   return shown.join(", ") + (shown.length < names.length ? ` and ${names.length - shown.length} more` : "")
 }
@@ -50,15 +51,20 @@ export const wrap = ({ width }: Screen, lead: string, text: string, nextLead?: s
   if (width === Infinity) return [lead + text]
   const indent = nextLead ?? " ".repeat(displayWidth(lead))
   const lines: Array<string> = []
-  let used = 0
-  for (const word of text.split(" ")) {
-    const fits = lines.length > 0 && used + 1 + displayWidth(word) <= width
-    const lineStart = lines.length === 0 ? lead : indent
-    const addition = fits ? ` ${word}` : lineStart + word
-    used = (fits ? used : 0) + displayWidth(addition)
-    lines.push((fits ? lines.pop() : "") + addition)
+  const [firstWord = "", ...words] = text.split(" ")
+  let line = lead + firstWord
+  let used = displayWidth(line)
+  for (const word of words) {
+    if (used + 1 + displayWidth(word) <= width) {
+      line += ` ${word}`
+      used += displayWidth(` ${word}`)
+    } else {
+      lines.push(line)
+      line = indent + word
+      used = displayWidth(line)
+    }
   }
-  return lines
+  return [...lines, line]
 }
 
 export const table = (
@@ -73,6 +79,7 @@ export const table = (
 
 const units = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const
 
+/** Uses the largest unit that fits twice. For example, 90,000 gives `90 s`, and 120,000 gives `2 min`. */
 export const duration = (millis: number): string => {
   const [unit, size] = units.find(([, size]) => millis >= 2 * size) ?? ["ms", 1]
   return `${Number((millis / size).toFixed(millis < 10 ? 1 : 0))} ${unit}`
@@ -80,6 +87,7 @@ export const duration = (millis: number): string => {
 
 export const bytes = (size: number): string => {
   if (size < 1000) return count(size, "byte")
+  // From 999,950 bytes on, the rounding would give `1000.0 kB`.
   return size < 999_950 ? `${(size / 1e3).toFixed(1)} kB` : `${(size / 1e6).toFixed(1)} MB`
 }
 

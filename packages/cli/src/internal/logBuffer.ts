@@ -34,18 +34,20 @@ const error = /^\[[\d:.]+\] (ERROR|FATAL) /
  */
 export const make = Effect.fnUntraced(function*<R>(print: (entry: Entry) => Effect.Effect<void, never, R>) {
   const withLock = Semaphore.makeUnsafe(1).withPermit
-  let buffered: Array<Entry & { readonly _tag: "Line" }> | undefined = []
+  const buffered: Array<Entry & { readonly _tag: "Line" }> = []
+  let isBuffering = true
   let isStopping = false
-
-  const flush = (isReady: boolean) => {
-    const lines = buffered?.filter(({ line }) => !isReady || !joined.test(line)) ?? []
-    buffered = undefined
+  const canBuffer = (line: string) => isBuffering && buffered.length < maxBufferedLines && !error.test(line)
+  const flush = ({ dropJoins }: { readonly dropJoins: boolean }) => {
+    const all = buffered.splice(0)
+    const lines = dropJoins ? all.filter(({ line }) => !joined.test(line)) : all
+    isBuffering = false
     return Effect.forEach(lines, print, { discard: true })
   }
-  const hasLine = Latch.makeUnsafe()
-  yield* withLock(Effect.suspend(() => flush(false))).pipe(
+  const firstLineArrived = Latch.makeUnsafe()
+  yield* withLock(Effect.suspend(() => flush({ dropJoins: false }))).pipe(
     Effect.delay(maxBufferTime),
-    hasLine.whenOpen,
+    firstLineArrived.whenOpen,
     Effect.forkScoped
   )
 
@@ -53,13 +55,11 @@ export const make = Effect.fnUntraced(function*<R>(print: (entry: Entry) => Effe
     withLock(Effect.suspend(() => {
       isStopping ||= entry._tag === "Stopping"
       if (isStopping && entry._tag === "Line" && rejoined.test(entry.line)) return Effect.void
-      if (entry._tag === "Ready") return Effect.andThen(print(entry), flush(true))
-      if (
-        entry._tag !== "Line" || buffered === undefined || buffered.length >= maxBufferedLines || error.test(entry.line)
-      ) {
-        return Effect.andThen(flush(false), print(entry))
+      if (entry._tag === "Ready") return Effect.andThen(print(entry), flush({ dropJoins: true }))
+      if (entry._tag !== "Line" || !canBuffer(entry.line)) {
+        return Effect.andThen(flush({ dropJoins: false }), print(entry))
       }
       buffered.push(entry)
-      return Effect.asVoid(hasLine.open)
+      return Effect.asVoid(firstLineArrived.open)
     }))
 })

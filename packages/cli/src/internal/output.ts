@@ -45,14 +45,13 @@ export const reportFailure = <A, R>(command: Effect.Effect<A, Failure, R>) =>
 
 /** If the arguments are wrong, prints only the errors and a hint, instead of the whole help text. */
 export const layerPresenter = CliOutput.layerPresenter({
-  present: (event) =>
-    event._tag !== "InvalidInvocation" ? CliOutput.defaultPresenter.present(event) : TerminalCapabilities.use(
-      ({ canColor }) => {
-        const { paint } = Layout.screen(Infinity, canColor)
-        const errors = event.errors.map(({ message }) => `${paint("red", "✗")} ${message.replace(/\s+/g, " ")}\n`).join(
-          ""
-        )
-        return Console.error(`${errors}  ${paint("cyan", "→")} Run "${event.commandPath.join(" ")} --help".`)
-      }
-    )
+  present: (event) => {
+    if (event._tag !== "InvalidInvocation") return CliOutput.defaultPresenter.present(event)
+    return TerminalCapabilities.use(({ canColor }) => {
+      const { paint } = Layout.screen(Infinity, canColor)
+      const errors = event.errors.map(({ message }) => `${paint("red", "✗")} ${message.replace(/\s+/g, " ")}`)
+      const hint = `  ${paint("cyan", "→")} Run "${event.commandPath.join(" ")} --help".`
+      return Console.error([...errors, hint].join("\n"))
+    })
+  }
 })
