@@ -1,5 +1,5 @@
 /** Converts a lease to its public form, whose expiry is a time on the wall clock. */
-import * as Clock from "effect/Clock"
+import type * as Clock from "effect/Clock"
 import * as DateTime from "effect/DateTime"
 import type { HeldLease } from "../Lease.ts"
 import { monotonicMillis } from "./monotonicTime.ts"

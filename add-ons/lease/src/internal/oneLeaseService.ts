@@ -16,7 +16,7 @@ interface Shared {
   readonly closed: Latch.Latch
   /** The number of layers that use the service. */
   users: number
-  /** The service is `Closing` after its last user has left. A new user then waits for `closed`, and starts another one. */
+  /** `Closing` begins when the last user leaves. A new user then waits for `closed`, and starts another service. */
   state: "Open" | "Closing"
 }
 
