@@ -95,7 +95,7 @@ describe("Lifecycle", () => {
       }
     }
     run(
-      { nodes: 2 },
+      { nodes: 2, layer: Layer.empty },
       Effect.fnUntraced(function*(sim) {
         const counts = new Counts()
         yield* sim.advance("3 seconds")
