@@ -48,13 +48,13 @@ export const run = Effect.fnUntraced(function*(quickstart: string, folder: strin
     })
     yield* wrote(runtime, process, `${runtime.name} listens at`)
     for (const other of nodes.values()) {
-      yield* wrote(runtime, process, `member ${other.runtime.name} at \\S+ joined`)
-      yield* wrote(other.runtime, other.process, `member ${runtime.name} at \\S+ joined`, times)
+      yield* wrote(runtime, process, `member ${other.runtime.name} at \\S+ (?:joined|has returned)`)
+      yield* wrote(other.runtime, other.process, `member ${runtime.name} at \\S+ (?:joined|has returned)`, times)
     }
     nodes.set(runtime, { runtime, process })
     yield* wrote(runtime, process, `${runtime.name} says: `)
     // Look only behind the latest join, because a former process with the same name has sent messages too.
-    const messageAfterJoin = `member ${runtime.name} at \\S+ joined[^]*?${runtime.name} says: `
+    const messageAfterJoin = `member ${runtime.name} at \\S+ (?:joined|has returned)[^]*?${runtime.name} says: `
     for (const other of nodes.values()) {
       if (other.runtime !== runtime) yield* wrote(other.runtime, other.process, messageAfterJoin, times)
     }

@@ -39,7 +39,7 @@ describe("the application of the upgrade test", () => {
         for (const { get } of [a, b, c]) yield* until(get("/metrics"), `status="Alive"} 3`)
         yield* c.signal("SIGKILL")
         for (const { get, wrote } of [a, b]) {
-          const [line] = yield* wrote(/^.*member c at \S+ died: .*$/m)
+          const [line] = yield* wrote(/^.*member c at \S+ died\b.*$/m)
           const { annotations, level } = JSON.parse(line)
           assert.deepInclude(annotations, { event: "Died", member: "c" })
           assert.strictEqual(level, "INFO")

@@ -1,11 +1,23 @@
+import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Console, Effect, Layer } from "effect"
 import { TestClock } from "effect/testing"
+import { format } from "node:util"
 import type { Entry } from "../src/internal/devLog.ts"
 import * as LogBuffer from "../src/internal/logBuffer.ts"
 
-const joined =
-  "[12:00:00.000] INFO (#7): member b at 127.0.0.1:1 joined: it is a new member { node: 'a', event: 'Joined' }"
+/** Returns the lines that Effect's default logger prints while the node b joins the node a. */
+const logOfJoin = (): ReadonlyArray<string> => {
+  const lines: Array<string> = []
+  const log = (...parts: ReadonlyArray<unknown>) => lines.push(format(...parts))
+  const parts = Layer.succeed(Console.Console, { ...console, log })
+  Simulation.runSync({ nodes: ["a", "b"], parts, minimumLogLevel: "Info" }, (sim) => sim.advance("3 seconds"))
+  return lines
+}
+
+const realLines = logOfJoin()
+const joined = realLines.find((line) => line.includes("member b"))!
+const joinedThroughSeed = realLines.find((line) => line.includes("through"))!
 
 const start = Effect.fnUntraced(function*(...lines: ReadonlyArray<string>) {
   const printed: Array<string> = []
@@ -19,10 +31,18 @@ const start = Effect.fnUntraced(function*(...lines: ReadonlyArray<string>) {
 describe("the log of `dev`", () => {
   it.effect("begins with the links, which replace the lines about the first joins", () =>
     Effect.gen(function*() {
-      const { log, printed } = yield* start("hello", joined)
+      const { log, printed } = yield* start("hello", joined, joinedThroughSeed)
       yield* log({ _tag: "Ready", dashboard: "", nodes: [] })
       yield* log({ _tag: "Line", name: "a", line: joined })
       assert.deepStrictEqual(printed, ["Ready", "hello", joined])
+    }))
+
+  it.effect("hides that a stopping node has joined a seed", () =>
+    Effect.gen(function*() {
+      const { log, printed } = yield* start()
+      yield* log({ _tag: "Stopping" })
+      yield* log({ _tag: "Line", name: "b", line: joinedThroughSeed })
+      assert.deepStrictEqual(printed, ["Stopping"])
     }))
 
   it.effect.each<Entry>([{ _tag: "Ended", name: "a", status: 1 }, { _tag: "Stopping" }])(

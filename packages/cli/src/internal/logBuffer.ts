@@ -18,7 +18,7 @@ const maxBufferedLines = 200
  * Matches the log lines about joins. Once the cluster is ready, these lines are dropped from the buffer, because the
  * message "The cluster is ready" already says that the nodes have joined.
  */
-const joined = / INFO \(#\d+\): (member \S+ at \S+ joined: it is a new member|joined the cluster through .*) \{ node: '/
+const joined = / INFO \(#\d+\): (member \S+ at \S+ joined|joined the cluster through .*) \{ node: '/
 
 /**
  * Matches a line that is hidden while the processes stop. A leaving node asks its seeds for a member that stays. If it

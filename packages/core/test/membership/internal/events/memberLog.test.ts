@@ -4,7 +4,7 @@ import { addressOf, peer, SwimNode, wallClock } from "../swim/harness.ts"
 const member = `member n1 at ${addressOf(1)}`
 
 describe("the log of a node", () => {
-  it("the log has a line with the reason when a member joins, is suspected, refutes, dies, returns and leaves", () => {
+  it("the log has a line when a member joins, is suspected, refutes, dies, returns and leaves", () => {
     const node = new SwimNode({ peers: 0 })
     node.receive(peer(1).alive)
     node.receive(peer(1).suspect)
@@ -13,12 +13,12 @@ describe("the log of a node", () => {
     node.receive(peer(1, wallClock + 2).alive)
     node.receive(peer(1, wallClock + 2).left)
     assert.deepStrictEqual(node.logs.filter((line) => line.startsWith(`Info: ${member}`)), [
-      `Info: ${member} joined: it is a new member`,
+      `Info: ${member} joined`,
       `Info: ${member} is suspected: it does not answer accuser`,
-      `Info: ${member} refuted its suspicion: it announced incarnation ${wallClock + 1}`,
+      `Info: ${member} refuted its suspicion`,
       `Info: ${member} is suspected: it does not answer accuser`,
-      `Info: ${member} died: this node has declared it dead`,
-      `Info: ${member} joined: it has returned after it was declared dead`,
+      `Info: ${member} died`,
+      `Info: ${member} has returned after it was declared dead`,
       `Info: ${member} has left the cluster`
     ])
   })
