@@ -7,7 +7,7 @@ import { startCommand } from "../support/processes.ts"
 export const variables = (folder: string) => ({ GOSSIP_LOCAL_DIRECTORY: Path.join(folder, "local") })
 
 /** `--no` forbids a download of another package with this name. */
-const npx = (folder: string, ...args: ReadonlyArray<string>) =>
+export const npx = (folder: string, ...args: ReadonlyArray<string>) =>
   startCommand("npx", ["--no", "--", "effect-gossip", ...args], { cwd: folder, env: variables(folder) })
 
 /** Checks that the command finds the socket of each node, and gets an answer. */

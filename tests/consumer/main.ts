@@ -10,6 +10,7 @@ import * as Path from "node:path"
 import { findFiles, hasAddOns } from "../support/layout.ts"
 import { root, run } from "../support/processes.ts"
 import { ignoreShellVariables } from "../support/shellVariables.ts"
+import * as Bundle from "./bundle.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
 import * as ForgedCertificates from "./forgedCertificates.ts"
@@ -89,6 +90,8 @@ const program = Effect.gen(function*() {
     ForgedCertificates.check(library.folder, runtimes)
   )
   yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
+  yield* step("bundled a program with esbuild, and ran the bundle", Bundle.checkRecipe(library.folder))
+  yield* step("a bundle without require named the remedy", Bundle.checkWithoutRequire(library.folder))
   yield* checkWithPnpm(pnpm, mainReadme.programs.get("main.ts")!)
 })
 

@@ -1,0 +1,46 @@
+/** Bundles a program by the recipe in `docs/deploying.md`, and runs the bundle in a folder without `node_modules`. */
+import { Effect, FileSystem } from "effect"
+import * as Assert from "node:assert/strict"
+import * as Path from "node:path"
+import { read } from "../support/layout.ts"
+import { start } from "../support/processes.ts"
+import { checkDoctor, npx, variables } from "./command.ts"
+import { shell } from "./steps.ts"
+
+const recipe = /```sh bundle\n(.*?)```/su.exec(read("docs/deploying.md"))![1]!
+
+/** Runs the commands in a project. Returns a function that starts the resulting bundle. */
+const bundle = Effect.fnUntraced(function*(project: string, commands: string) {
+  const fs = yield* FileSystem.FileSystem
+  yield* shell(project, commands)
+  const file = Path.join(yield* fs.makeTempDirectoryScoped(), "main.mjs")
+  yield* fs.copyFile(Path.join(project, "dist/main.mjs"), file)
+  return (env: Record<string, string>) => start(file, [], { ...variables(project), GOSSIP_NAME: "bundled", ...env })
+})
+
+export const checkRecipe = Effect.fnUntraced(function*(project: string) {
+  const launch = yield* bundle(project, recipe)
+  const node = yield* launch({ GOSSIP_HTTP_PORT: "0", GOSSIP_DIRECTORY: Path.join(project, "data") })
+  const [, url] = yield* node.wrote(/serves its status at (\S+)/u)
+  yield* node.wrote(/bundled says: /u)
+  Assert.equal((yield* Effect.promise(() => fetch(`${url}/live`))).status, 200)
+  yield* checkDoctor(project, ["bundled"])
+  yield* node.signal("SIGTERM")
+  yield* node.ended
+}, Effect.scoped)
+
+/** Leaves out the option that defines `require`. Both the node and `doctor` must then name the remedy. */
+export const checkWithoutRequire = Effect.fnUntraced(function*(project: string) {
+  const remedy = /this bundle lacks `require`.*--banner:js/isu
+  const launch = yield* bundle(project, recipe.replace(/--banner:js=".*"/u, ""))
+
+  const withPort = yield* launch({ GOSSIP_HTTP_PORT: "0" })
+  yield* withPort.wrote(remedy)
+  Assert.equal(yield* withPort.ended, 1)
+
+  const withoutPort = yield* launch({})
+  yield* withoutPort.wrote(/bundled says: /u)
+  const doctor = yield* npx(project, "doctor", "--timeout", "30")
+  yield* doctor.wrote(remedy)
+  yield* withoutPort.wrote(remedy)
+}, Effect.scoped)
