@@ -22,6 +22,7 @@ test(
     process.kill(Number(pid), "SIGKILL")
     yield* command.wrote(/node-3 │ The process was killed by SIGKILL/)
     yield* until((members) => members.some(({ seenAs }: any) => seenAs.Dead === 2), "members")
+    assert.match((yield* run("doctor")).out, /effect-gossip\s+forget\s+node-3/)
     assert.strictEqual((yield* run("forget", "node-3")).code, 0)
     yield* until((members) => members.length === 2, "members")
     const page = yield* Effect.promise(() => fetch(`${dashboard}/api/overview`).then((response) => response.text()))

@@ -231,3 +231,10 @@ it.live("two users of one layer share the node", () =>
     const { lines } = yield* start(Layer.merge(Shared, Layer.provide(Layer.empty, Shared)))
     assert.lengthOf(lines.filter((line) => line.includes("listens at")), 1)
   }))
+
+it.live("asks to remove a provided store, and no variable, if local discovery cannot use that store", () =>
+  Effect.gen(function*() {
+    const message = yield* refusal(Layer.provide(LeaseNode.layer({}), LeaseStore.layerMemory))
+    assert.include(message, "Remove the layer that provides a LeaseStore")
+    assert.notInclude(message, "GOSSIP_LEASE_STORE")
+  }))

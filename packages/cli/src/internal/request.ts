@@ -17,6 +17,7 @@ export class RequestError extends Schema.TaggedError<RequestError>()("RequestErr
   target: Schema.String,
   /** The cause of the failure, as a part of a sentence. For example: "the token is missing or wrong". */
   problem: Schema.String,
+  isTimeout: Schema.optionalKey(Schema.Boolean),
   status: Schema.optionalKey(Schema.Int),
   /** The first 400 characters of the response body, in which the node explains the error. */
   body: Schema.optionalKey(Schema.String)
@@ -84,7 +85,7 @@ export const fetchBody = Effect.fnUntraced(function*(target: Target, request: Re
   const problem = `it has not answered within ${request.timeout / 1000} s`
   const { body, status } = yield* Effect.timeoutOrElse(exchange(target, request), {
     duration: request.timeout,
-    orElse: () => Effect.fail(new RequestError({ target: target.name, problem }))
+    orElse: () => Effect.fail(new RequestError({ target: target.name, problem, isTimeout: true }))
   })
   if (status < 300) return body
   const explanation = body.slice(0, 400).trim()
@@ -105,10 +106,14 @@ export const decodeBody = <A>(target: Target, { answer }: Request<A>, body: stri
 export const send = <A>(target: Target, request: Request<A>): Effect.Effect<A, RequestError> =>
   Effect.flatMap(fetchBody(target, request), (body) => decodeBody(target, request, body))
 
-const remedyOf = ({ body, status }: RequestError): string => {
+const remedyOf = ({ body, isTimeout, status }: RequestError): string => {
   if (status === 401) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."
-  if (status === 403 && body) return body
-  if (status === undefined) return "Check that the process runs, is not frozen, and can be reached. Or raise --timeout."
+  // With these two statuses, the node itself names the remedy.
+  if ((status === 403 || status === 501) && body) return body
+  if (isTimeout) return "Check that the process runs, is not frozen, and can be reached. Or raise --timeout."
+  if (status === undefined) {
+    return "Check that the process runs, and read its log. If you pass --url, check the host and the port."
+  }
   return "Check that --url has the GOSSIP_HTTP_PORT of the node, or the port and the prefix of GossipHttp, and that the "
     + "node has this release."
 }

@@ -200,6 +200,23 @@ describe("a leaving node", () => {
     )
   })
 
+  it("mentions a disk for its maps, but not for its messages, if it is the last one after a crash", () =>
+    run(
+      { nodes: 2, layer: Layer.merge(layer, News.layer) },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("3 seconds")
+        yield* sim.kill("n1")
+        yield* sim.advance("30 seconds")
+        yield* sim.on("n0", fill(1))
+        yield* sim.on("n0", News.use((news) => news.publish("hello")))
+        yield* sim.stop("n0")
+        const warningAbout = (data: string) =>
+          lines.find((line) => line.includes("no member stays") && line.includes(data))!
+        assert.include(warningAbout("Carts"), "disk")
+        assert.notInclude(warningAbout("topic messages"), "disk")
+      })
+    ))
+
   it("does not wait if no member stays", () =>
     run(
       { nodes: 3, layer },

@@ -12,13 +12,14 @@ const absences = {
   MemberDied: {
     severity: "Warning",
     cause: "died without leaving: a crash, a stall or a split of the network.",
-    remedy: "Check the process and the network, or remove the member with `effect-gossip forget NAME`."
+    remedy: (name: string) =>
+      `Check the process and the network, or remove the member with \`effect-gossip forget ${name}\`.`
   },
   // A suspicion can last this long with ClusterBus, which declares a member dead only if a majority agrees.
   LongSuspicion: {
     severity: "Error",
     cause: `been suspected for ${maxSuspicion / 1000} s: a crash, a stall or a split of the network.`,
-    remedy: "Check the process and the network. With ClusterBus, a majority of the members must reach each other."
+    remedy: () => "Check the process and the network. With ClusterBus, a majority of the members must reach each other."
   }
 } as const
 
@@ -28,10 +29,19 @@ export const isAbsence = (kind: string): kind is Absence => Object.hasOwn(absenc
 
 export const typeOf = (kind: Absence) => ({ kind, severity: absences[kind].severity })
 
+/** Quotes a name with special characters, because an operator copies the remedy into a shell. */
+const toShellWord = (name: string): string => /^[\w.:@/-]+$/u.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`
+
 /** Returns one problem for all these members, or none if the list is empty. */
 export const describeAbsence = (kind: Absence, nodes: ReadonlyArray<string>) => {
-  if (nodes.length === 0) return []
+  const [first] = nodes
+  if (first === undefined) return []
   const { cause, remedy } = absences[kind]
   const others = nodes.length === 1 ? "has" : `and ${nodes.length - 1} more have`
-  return [{ ...typeOf(kind), nodes, message: `The member ${nodes[0]} ${others} ${cause}`, remedy }]
+  return [{
+    ...typeOf(kind),
+    nodes,
+    message: `The member ${first} ${others} ${cause}`,
+    remedy: remedy(toShellWord(first))
+  }]
 }
