@@ -23,7 +23,7 @@ import { awaitLock, HoldsLock } from "../locks.ts"
 import { fatalHeader } from "../messages/callIds.ts"
 import * as Protocol from "../messages/protocol.ts"
 import { idOf, keyOf } from "../names.ts"
-import { CurrentNode, isTestClient, makeWake, storedShard } from "../shards/placement.ts"
+import { CurrentRunner, isTestClient, storedShard } from "../shards/currentRunner.ts"
 import * as DefaultStore from "../store/defaultStore.ts"
 import * as Activation from "./activation.ts"
 import * as Calls from "./calls/calls.ts"
@@ -38,6 +38,7 @@ import * as States from "./state/state.ts"
 import * as Steps from "./steps.ts"
 import * as StoreClient from "./storeClient.ts"
 import * as Timers from "./timers/timers.ts"
+import { makeWake } from "./timers/wakeReceiver.ts"
 import * as Wakeups from "./timers/wakeups.ts"
 import * as WatchedStore from "./watchedStore.ts"
 
@@ -107,7 +108,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   const { shardId } = yield* Entity.CurrentAddress
   const holds = yield* HoldsLock
   const shard = { id: shardId.toString(), isHeld: () => holds(shardId) }
-  const stored = storedShard(yield* CurrentNode, shardId)
+  const stored = storedShard(yield* CurrentRunner, shardId)
   const activation = yield* Activation.make(host, key, stored, () => timers?.schedule())
   // Give up if this runner has lost the shard's lock, so that the call is repeated. Another runner may have the shard
   // by now, and the claim above may have taken the row from it. That runner notices the loss only at its next write. If
@@ -147,7 +148,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   const sharding = yield* Sharding
   const clock = yield* Clock
   const { overdue, store, wakeups, watched } = yield* Shared
-  const node = yield* CurrentNode
+  const node = yield* CurrentRunner
   const entityLimit = node
     ? yield* makeEntityLimit(node, entity.type, "it unloads idle entities early")
     : defaultEntityLimit

@@ -4,7 +4,7 @@ import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type { EntityStore } from "../../EntityStore.ts"
-import { CurrentNode } from "../shards/placement.ts"
+import { CurrentRunner } from "../shards/currentRunner.ts"
 
 /** Milliseconds for which an operation must fail or hang until the node reports it. */
 const gracePeriod = 4000
@@ -14,7 +14,7 @@ const failureRetention = 10_000
 
 export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
   const clock = yield* Clock
-  const node = yield* CurrentNode
+  const node = yield* CurrentRunner
   const checks: Array<() => boolean> = []
 
   /**

@@ -24,7 +24,7 @@ export type Page = typeof Page.Type
 
 /**
  * Runs the due timers of the entity with this key. The call goes to a helper entity in the same shard, so that it takes
- * no room in the mailbox of the durable entity (see `placement.ts`).
+ * no room in the mailbox of the durable entity (see `wakeReceiver.ts`).
  */
 export const Wake = Rpc.make("effect-gossip/Wake", { payload: { key: Schema.String } })
 

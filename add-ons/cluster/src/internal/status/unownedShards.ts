@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import { ClusterStatus } from "../../ClusterStatus.ts"
-import { shardsOf } from "../shards/placement.ts"
+import { shardsOf } from "../shards/currentRunner.ts"
 
 /**
  * Number of shards that no runner hosts, as seen by the node in the attribute `node`. `GossipCluster.layer` updates the

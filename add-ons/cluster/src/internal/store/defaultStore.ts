@@ -9,14 +9,14 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import { EntityStore } from "../../EntityStore.ts"
 import { fail } from "../invalidOption.ts"
-import { CurrentNode } from "../shards/placement.ts"
+import { CurrentRunner } from "../shards/currentRunner.ts"
 import * as Choice from "./choice.ts"
 import * as SqlStore from "./sqlStore.ts"
 
 const invalid = (problem: string) => fail(new InvalidOption({ option: "EntityStore", problem }))
 
 const open = Effect.gen(function*() {
-  const { openDatabase, sharedDatabase } = (yield* CurrentNode)?.databases ?? {}
+  const { openDatabase, sharedDatabase } = (yield* CurrentRunner)?.databases ?? {}
   if (sharedDatabase !== undefined) {
     const { cluster, sql } = sharedDatabase
     const store = yield* Effect.catch(SqlStore.make(sql, cluster), ({ message }) => invalid(message))

@@ -5,9 +5,12 @@ import { TestClock } from "effect/testing"
 import * as OverdueTimers from "../../../src/internal/durable/overdueTimers.ts"
 import * as FailingTimers from "../../../src/internal/durable/timers/failingTimers.ts"
 import type { WatchedStore } from "../../../src/internal/durable/watchedStore.ts"
-import { CurrentNode, type Node } from "../../../src/internal/shards/placement.ts"
+import { CurrentRunner, type LocalRunner } from "../../../src/internal/shards/currentRunner.ts"
 
-const node = { shards: [ShardId.make("default", 1)], status: { addProblems: () => Effect.void } } as unknown as Node
+const node = {
+  hostableShards: [ShardId.make("default", 1)],
+  status: { addProblems: () => Effect.void }
+} as unknown as LocalRunner
 const sharding = { hasShardId: () => true } as unknown as Sharding.Sharding["Service"]
 
 it.effect("counts the timers that wait behind 1,500 slow ones", () =>
@@ -23,4 +26,4 @@ it.effect("counts the timers that wait behind 1,500 slow ones", () =>
     }
     yield* TestClock.adjust("5 seconds")
     assert.strictEqual(count(), 10)
-  }).pipe(Effect.provideService(CurrentNode, node), Effect.provideService(Sharding.Sharding, sharding)))
+  }).pipe(Effect.provideService(CurrentRunner, node), Effect.provideService(Sharding.Sharding, sharding)))

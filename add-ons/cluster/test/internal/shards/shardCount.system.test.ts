@@ -9,7 +9,7 @@ import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
-import { shardsOf } from "../../../src/internal/shards/placement.ts"
+import { shardsOf } from "../../../src/internal/shards/currentRunner.ts"
 import * as SimulatedStore from "../../../src/internal/store/simulatedStore.ts"
 import * as SimulatedDatabase from "./database/simulatedDatabase.ts"
 

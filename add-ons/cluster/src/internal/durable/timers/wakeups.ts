@@ -16,7 +16,7 @@ import * as Semaphore from "effect/Semaphore"
 import type { Due, DueQuery, EntityStore } from "../../../EntityStore.ts"
 import { reasonOf } from "../../messages/errors.ts"
 import { escapeType, typeOf } from "../../names.ts"
-import { CurrentNode, isTestClient, otherShards } from "../../shards/placement.ts"
+import { CurrentRunner, isTestClient, otherShards } from "../../shards/currentRunner.ts"
 import * as Crashes from "./crashes.ts"
 import * as FailingTimers from "./failingTimers.ts"
 
@@ -75,7 +75,7 @@ const orLog = Effect.catchCause((cause) => Effect.logDebug("could not poll the e
 
 export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], sharding: Sharding["Service"]) {
   const clock = yield* Clock
-  const node = yield* CurrentNode
+  const node = yield* CurrentRunner
   const failing = yield* FailingTimers.make(node)
   const runFork = yield* FiberSet.makeRuntime()
   const awaitTurn = Semaphore.makeUnsafe(maxPerTurn).withPermit(Effect.yieldNow)
@@ -175,7 +175,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
 
   let polled = { at: -Infinity, shards: new Set<string>() }
   const pollIfNeeded = Effect.gen(function*() {
-    const shards = node?.shards.filter(sharding.hasShardId).map(String)
+    const shards = node?.hostableShards.filter(sharding.hasShardId).map(String)
     crashes?.onShards(shards ?? [])
     const at = monotonicMillis(clock)
     const isNeeded = at - polled.at >= pollInterval || shards?.some((shard) => !polled.shards.has(shard)) === true
@@ -185,7 +185,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
 
   const sweep = Effect.gen(function*() {
     while ((yield* Effect.timeout(store.collect(pageSize), queryTimeout)) >= pageSize) yield* Effect.sleep(100)
-    if (node?.shards.some(sharding.hasShardId) === true) yield* poll(undefined, now() - sweepInterval)
+    if (node?.hostableShards.some(sharding.hasShardId) === true) yield* poll(undefined, now() - sweepInterval)
   })
 
   const every = <E>(interval: number, task: Effect.Effect<void, E>) =>

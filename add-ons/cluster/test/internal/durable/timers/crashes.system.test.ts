@@ -4,7 +4,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema } from "effect"
 import * as ClusterTest from "../../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
-import { CurrentNode } from "../../../../src/internal/shards/placement.ts"
+import { CurrentRunner } from "../../../../src/internal/shards/currentRunner.ts"
 import { changeStore, inCluster, type Sim } from "../cluster.ts"
 import { add, Box, boxes, call, outcome } from "../scripts.ts"
 
@@ -21,7 +21,7 @@ const makeCulprit = (harm: Harm) => {
     starts: 0,
     work: Effect.gen(function*() {
       culprit.starts++
-      victim = (yield* CurrentNode)!.id
+      victim = (yield* CurrentRunner)!.id
       yield* Effect.sleep("200 millis")
     }),
     watch: Effect.fnUntraced(function*(sim: Sim, seconds: number, isDone = () => false) {

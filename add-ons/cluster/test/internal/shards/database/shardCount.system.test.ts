@@ -4,7 +4,7 @@ import { assert, it } from "@effect/vitest"
 import { Context, Effect, Exit, Layer, References, Scope } from "effect"
 import { Sharding } from "effect/cluster"
 import * as Postgres from "../../../../../tests/servers/postgres.ts"
-import { shardsOf } from "../../../../src/internal/shards/placement.ts"
+import { shardsOf } from "../../../../src/internal/shards/currentRunner.ts"
 import { layer } from "./application.ts"
 import { until } from "./probes.ts"
 

@@ -1,77 +1,16 @@
-/**
- * Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. A wake-up is an internal
- * call that makes an entity run its due timers.
- */
-import { Membership } from "@effect-gossip/core/Membership"
-import { Status } from "@effect-gossip/core/Status"
-import { NodeDatabase } from "@effect-gossip/lease/internal"
+/** Sends and receives wake-ups. A **wake-up** is an internal call that makes an entity run its due timers. */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"
 import * as EntityId from "effect/cluster/EntityId"
-import { make as makeShardId, type ShardId } from "effect/cluster/ShardId"
+import type { ShardId } from "effect/cluster/ShardId"
 import type { Sharding } from "effect/cluster/Sharding"
-import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
-import { CurrentActivation } from "../entities/activation.ts"
-import { receiverOf, Wake } from "../messages/protocol.ts"
-import { idOf } from "../names.ts"
-
-/** Lists all shards of the given groups. */
-export const shardsOf = (groups: ReadonlyArray<string>, shardsPerGroup: number): ReadonlyArray<ShardId> =>
-  groups.flatMap((group) => Array.from({ length: shardsPerGroup }, (_, index) => makeShardId(group, index + 1)))
-
-export interface Node {
-  readonly id: string
-  readonly status: Status["Service"]
-  readonly databases: NodeDatabase
-  /** The shards that this runner can host. */
-  readonly shards: ReadonlyArray<ShardId>
-  readonly maxResidentEntities: number | "unbounded"
-  readonly allShards: ReadonlyArray<ShardId>
-  readonly shardsPerGroup: number
-}
-
-/**
- * Returns the name of a shard in the store, such as `default:17/300`. The name includes the number of shards in a
- * group, because a deploy can change that number.
- */
-export const storedShard = (node: Node | undefined, shard: ShardId): string => `${shard}/${node?.shardsPerGroup ?? 1}`
-
-/**
- * Returns the stored names of the shards that this runner does not host. The poll for due timers excludes these shards,
- * instead of selecting the hosted ones. So it also finds rows that were written with another number of shards.
- */
-export const otherShards = (node: Node | undefined, hosted: ReadonlySet<string>): ReadonlyArray<string> =>
-  node?.allShards.filter((shard) => !hosted.has(String(shard))).map((shard) => storedShard(node, shard)) ?? []
-
-/** The runner of this process. It is `undefined` under Effect's test runners. */
-export const CurrentNode = Context.Reference<Node | undefined>("@effect-gossip/cluster/CurrentNode", {
-  defaultValue: () => undefined
-})
-
-export const layerNode = Layer.effect(
-  CurrentNode,
-  Effect.gen(function*() {
-    const { id } = yield* (yield* Membership).self
-    const { assignedShardGroups, availableShardGroups, maxResidentEntities, shardsPerGroup } = yield* ShardingConfig
-    return {
-      id,
-      maxResidentEntities,
-      status: yield* Status,
-      databases: yield* NodeDatabase,
-      shards: shardsOf(assignedShardGroups, shardsPerGroup),
-      allShards: shardsOf(availableShardGroups, shardsPerGroup),
-      shardsPerGroup
-    }
-  })
-)
-
-/** Whether this is the `Sharding` of `Entity.makeTestClient` or `EntityTest`, neither of which has shards. */
-export const isTestClient = (sharding: Sharding["Service"]): boolean => !Object.hasOwn(sharding, "hasShardId")
+import { CurrentActivation } from "../../entities/activation.ts"
+import { receiverOf, Wake } from "../../messages/protocol.ts"
+import { idOf } from "../../names.ts"
 
 /**
  * When a shard moves, its running timers get this long to finish, and are then interrupted. All entities of the shard
@@ -123,6 +62,8 @@ export const makeWake = Effect.fnUntraced(function*(
       const id = EntityId.make(idOf(key))
       const shard = sharding.getShardId(id, entity.getShardGroup(id))
       if (!sharding.hasShardId(shard)) return Effect.void
+      // The receiver needs an id that belongs to this shard, and any such id will do. So it gets the id of the first
+      // entity that is woken in the shard.
       const receiver = receivers.get(shard) ?? clientOf(id)
       receivers.set(shard, receiver)
       return receiver[Wake._tag]({ key })
