@@ -1,7 +1,7 @@
 import { assert, it } from "@effect/vitest"
 import { Schema } from "effect"
 import { Rpc } from "effect/rpc"
-import * as Requests from "../../../src/internal/messages/requests.ts"
+import * as Requests from "../../../src/internal/messages/requestSignature.ts"
 
 const requestOf = (Item: Schema.Top, item: object, name = "a") => {
   const lines = Schema.Record(Schema.String, Schema.Array(Schema.NullOr(Schema.suspend(() => Item))))

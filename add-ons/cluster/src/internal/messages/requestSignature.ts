@@ -11,6 +11,25 @@ import type * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
 import * as SchemaAST from "effect/SchemaAST"
 
+/** The **signature** of a request consists of three hashes, which are called fingerprints. */
+interface Signature {
+  /** The fingerprint of the RPC's tag and the whole payload. */
+  readonly whole: string
+  /** The fingerprint of the RPC's tag and the payload without its optional fields. */
+  readonly required: string
+  /** The fingerprint of the caller's schema together with the runner's schema. */
+  readonly schemas: string
+}
+
+/** Returns the text in which a signature is stored. */
+const format = ({ required, schemas, whole }: Signature): string => `${whole} ${required} ${schemas}`
+
+/** Reads a stored signature. A damaged text can lack parts. */
+const parse = (text: string): Record<keyof Signature, string | undefined> => {
+  const [whole, required, schemas] = text.split(" ")
+  return { whole, required, schemas }
+}
+
 const sortFields = (_: string, json: unknown) =>
   Predicate.isObject(json) ? Object.fromEntries(Object.entries(json).sort(([a], [b]) => a < b ? -1 : 1)) : json
 
@@ -48,44 +67,43 @@ const withoutOptional = (ast: SchemaAST.AST | undefined, json: unknown): unknown
 
 const payloadOf = (rpc: Rpc.Any) => Schema.toCodecJson((rpc as Rpc.AnyWithProps).payloadSchema)
 
-const descriptions = new WeakMap<Rpc.Any, string>()
+const schemaFingerprints = new WeakMap<Rpc.Any, string>()
 
 /** Returns the fingerprint of the payload's schema. */
-export const describe = (rpc: Rpc.Any): string => {
-  const description = descriptions.get(rpc) ??
+export const schemaFingerprint = (rpc: Rpc.Any): string => {
+  const result = schemaFingerprints.get(rpc) ??
     fingerprint(Result.getOrNull(Result.try(() => Schema.toJsonSchemaDocument(payloadOf(rpc)))))
-  descriptions.set(rpc, description)
-  return description
+  schemaFingerprints.set(rpc, result)
+  return result
 }
 
 /**
  * Returns a function that computes the signature of a request. `isSame` compares two signatures to recognize a repeated
- * request. The function takes the payload as JSON, and the fingerprint of the caller's schema (from `describe`).
- *
- * A signature consists of three fingerprints, separated by spaces:
- *
- * 1. of the whole payload,
- * 2. of the payload without its optional fields,
- * 3. of the caller's schema together with the runner's schema.
+ * request. The function takes the payload as JSON, and the fingerprint of the caller's schema (from `schemaFingerprint`).
  */
 export const make = (rpc: Rpc.Any) => {
   const ast = SchemaAST.toEncoded(payloadOf(rpc).ast)
   // The schema of `payload: {}` keeps unknown fields, although none of them is required.
   const hasNoFields = ast._tag === "Objects" && ast.propertySignatures.length + ast.indexSignatures.length === 0
   const requiredPart = (json: unknown) => hasNoFields ? {} : withoutOptional(ast, json)
-  return (json: unknown, atCaller = describe(rpc)): string =>
-    [[rpc._tag, json], [rpc._tag, requiredPart(json)], [atCaller, describe(rpc)]].map(fingerprint).join(" ")
+  return (json: unknown, atCaller = schemaFingerprint(rpc)): string =>
+    format({
+      whole: fingerprint([rpc._tag, json]),
+      required: fingerprint([rpc._tag, requiredPart(json)]),
+      schemas: fingerprint([atCaller, schemaFingerprint(rpc)])
+    })
 }
 
 /** Whether two signatures belong to the same request. `tag` names the RPC of the later request. */
-export const isSame = (first: string, second: string, tag: string): boolean => {
-  const [whole, required, schemas] = first.split(" ")
-  const [otherWhole, otherRequired, otherSchemas] = second.split(" ")
-  if (whole === otherWhole) return true
-  if (schemas === otherSchemas) return false
-  if (required === otherRequired) return true
+export const isSame = (earlierText: string, laterText: string, tag: string): boolean => {
+  const earlier = parse(earlierText)
+  const later = parse(laterText)
+  if (earlier.whole === later.whole) return true
+  if (earlier.schemas === later.schemas) return false
+  if (earlier.required === later.required) return true
   // A call without a payload has the JSON `null`. With its first optional field, its required part becomes `{}`. Treat
   // the two as equal here and not in `make`, because receipts that are already stored can have either fingerprint.
-  const empty = [fingerprint([tag, null]), fingerprint([tag, {}])]
-  return empty.includes(required!) && empty.includes(otherRequired!)
+  const isEmpty = ({ required }: typeof earlier) =>
+    required === fingerprint([tag, null]) || required === fingerprint([tag, {}])
+  return isEmpty(earlier) && isEmpty(later)
 }
