@@ -62,7 +62,7 @@ export const bugs: Record<string, Bug> = {
   "a former owner can still write": { store: withoutFence, seed: 16, problem: /^(lost|refused)/ },
   "a reply does not wait for its commit": { store: withoutGate, seed: 3, problem: /^(lost|refused)/ },
   "an entity does not recognize a repeated call": {
-    plant: Plant.method(RecentCalls.prototype, "find", () => () => undefined),
+    plant: Plant.method(RecentCalls.prototype, "find", () => () => ({ _tag: "New" })),
     seed: 6,
     problem: /^(repeated|refused)/
   },
