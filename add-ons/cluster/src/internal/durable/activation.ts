@@ -22,19 +22,19 @@
  */
 import type { ActionObserver } from "@effect-gossip/core/AddOn"
 import { monotonicMillis } from "@effect-gossip/lease/internal"
-import * as Cause from "effect/Cause"
 import type { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
-import type { Receipt, StoredEvent, Write } from "../../EntityStore.ts"
+import type { Receipt, Write } from "../../EntityStore.ts"
 import { fail } from "../messages/answers.ts"
 import type { CallId } from "../messages/callIds.ts"
 import { StoreUnavailable, TooLarge } from "../messages/errors.ts"
-import { repeatMark } from "../messages/repeats.ts"
+import { askCallerToRepeat } from "../messages/repeats.ts"
 import { exceeds, maxIdSize, sizeOf, typeOf } from "../names.ts"
+import * as ReceiptLookups from "./calls/receiptLookups.ts"
 import { RecentCalls } from "./calls/recentCalls.ts"
 import type { Definition } from "./definition.ts"
 import type { EntityMonitor } from "./entityMonitor.ts"
@@ -45,6 +45,7 @@ import * as Row from "./state/row.ts"
 import * as Steps from "./steps.ts"
 import type { StoreClient } from "./storeClient.ts"
 import { isTimerKey } from "./timers/timerCalls.ts"
+import { type Group, UnstoredChanges } from "./unstoredChanges.ts"
 
 /** The things that all entities of one type share in a process. */
 export interface Host<S, T, E> {
@@ -63,24 +64,6 @@ export interface Outcome<S> {
   readonly call?: { readonly id: CallId; readonly reply: string | null } | undefined
   readonly receipt?: Omit<Receipt, "expires"> | undefined
 }
-
-/** The search for the receipt of one call. Run `end` when the call no longer needs the result. */
-export interface Lookup {
-  /** The receipt, if there is one. Hold the mutex while you run this effect, so that no new receipt can appear. */
-  readonly value: Effect.Effect<string | undefined, PersistenceError>
-  readonly end: Effect.Effect<unknown>
-}
-
-/** The outcomes that were committed in memory between two attempts to write. The same write stores all of them. */
-interface Group {
-  readonly isStored: Deferred.Deferred<void, PersistenceError>
-  readonly events: Array<StoredEvent>
-  readonly receipts: Array<Receipt>
-  size: number
-}
-
-/** Ends a call with a special interruption, which makes the caller's client send the call again. */
-export const repeat: Effect.Effect<never> = Effect.failCause(Cause.interrupt(repeatMark))
 
 /** The approximate number of bytes that a waiting call occupies in memory. */
 const callSize = 1024
@@ -115,37 +98,40 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const mutex = new Mutex()
   const lost = Deferred.makeUnsafe<never>()
   const listeners = new Set<Queue.Queue<Change<S>>>()
-  const groups: Array<Group> = []
-  const lookups = new Set<{ readonly id: string; value: Lookup["value"] }>()
+  const unstored = new UnstoredChanges()
+  const lookups = ReceiptLookups.make(store, key, timeout, unstored)
+  /** The row with all changes. `stored` is the newest row that the store has confirmed. */
   let current = yield* Row.read(definition, key, claimed.value)
   let stored = current
   let version = claimed.version
   let usedAt = askedAt
   let submittedAt = askedAt
-  /** The row of the newest attempt to write, and the number of entries of `groups` that this attempt contains. */
-  let sent = { row: current, groups: 0 }
+  /** The row of the newest attempt to write. */
+  let sent = current
 
   const isLost = () => Deferred.isDoneUnsafe(lost)
 
   const endGroups = (ended: ReadonlyArray<Group>, result: Effect.Effect<void, PersistenceError>) => {
     for (const { size } of ended) host.uncommitted -= size
-    for (const { isStored } of ended) Deferred.doneUnsafe(isStored, result)
+    for (const { done } of ended) Deferred.doneUnsafe(done, result)
   }
 
   /** Gives up the claim. The calls that still wait for their changes to be stored end with `result`. */
-  const lose = (result: Effect.Effect<never, PersistenceError> = repeat) => {
-    const open = groups.splice(0)
-    Deferred.doneUnsafe(lost, repeat)
+  const giveUpClaim = (result: Effect.Effect<never, PersistenceError> = askCallerToRepeat) => {
+    const open = unstored.takeAll()
+    Deferred.doneUnsafe(lost, askCallerToRepeat)
     endGroups(open, result)
   }
-  yield* Effect.addFinalizer(() => Effect.sync(() => lose()))
+  yield* Effect.addFinalizer(() => Effect.sync(() => giveUpClaim()))
 
-  const toWrite = (): Write => {
-    sent = { row: current, groups: groups.length }
+  /** Begins an attempt to write, and returns its data: all changes that the store has not confirmed. */
+  const beginWrite = (): Write => {
+    sent = current
+    unstored.beginAttempt()
     calls.prune(earliestNow(), definition.maxSize)
     const trim = current.history.trimmed
     const expires = latestNow() + 2 * callRetention
-    const receipts = new Map(groups.flatMap(({ receipts }) => receipts).map((receipt) => [receipt.id, receipt]))
+    const receipts = new Map(unstored.receipts().map((receipt) => [receipt.id, receipt]))
     return {
       key,
       owner: claimed.owner,
@@ -158,7 +144,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       expires: Math.ceil(Math.ceil(expires / callRetention) * callRetention),
       shard,
       wake: Row.earliest(current.timers),
-      events: groups.flatMap(({ events }) => events).filter(({ position }) => position > trim),
+      events: unstored.events().filter(({ position }) => position > trim),
       trim,
       trimmed: stored.history.trimmed,
       receipts: [...receipts.values()]
@@ -168,11 +154,10 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const onResult = (isWritten: boolean) => {
     host.monitor.onWrite(isWritten, submittedAt)
     if (!isWritten && observer !== undefined) Steps.refusal(observer, key)
-    if (!isWritten || isLost()) return lose()
-    const written = groups.splice(0, sent.groups)
-    stored = sent.row
-    sent = { row: stored, groups: 0 }
-    if (groups.length > 0) submit()
+    if (!isWritten || isLost()) return giveUpClaim()
+    const written = unstored.takeInFlight()
+    stored = sent
+    if (!unstored.isEmpty) submit()
     const change = { row: stored, events: written.flatMap(({ events }) => events) }
     if (observer !== undefined) Steps.commit(observer, key, change)
     for (const listener of listeners) Queue.offerUnsafe(listener, change)
@@ -185,9 +170,9 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     store.writes.submit({
       key,
       timeout,
-      input: () => isLost() ? undefined : toWrite(),
+      input: () => isLost() ? undefined : beginWrite(),
       onResult,
-      onTimeout: () => lose(fail(new StoreUnavailable({ entity: key })))
+      onTimeout: () => giveUpClaim(fail(new StoreUnavailable({ entity: key })))
     })
   }
 
@@ -199,11 +184,8 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     usedAt = monotonicMillis(clock)
     if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + 2 * callRetention))
 
-    const isFirst = groups.length === 0
-    if (groups.length === sent.groups) {
-      groups.push({ isStored: Deferred.makeUnsafe(), events: [], receipts: [], size: 0 })
-    }
-    const group = groups.at(-1)!
+    const isFirst = unstored.isEmpty
+    const group = unstored.openGroup()
     let size = callSize + (isFirst ? current.text.length : 0) + (call?.reply?.length ?? 0)
     for (const event of change?.events ?? []) {
       group.events.push(event)
@@ -213,7 +195,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       const retention = Math.max(definition.keyRetention, isTimerKey(receipt.id) ? minTimerRetention : 0)
       group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + retention) })
       size += receipt.value.length
-      for (const lookup of lookups) if (lookup.id === receipt.id) lookup.value = Effect.succeed(receipt.value)
+      lookups.onCommit(receipt)
     }
     group.size += size
     host.uncommitted += size
@@ -222,29 +204,9 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
 
   /** Returns an effect that waits until all changes up to now are stored. */
   const gate = (): Effect.Effect<void, PersistenceError> => {
-    const newest = groups.at(-1)
-    if (isLost()) return repeat
-    return newest === undefined ? Effect.void : Deferred.await(newest.isStored)
-  }
-
-  /**
-   * Starts the search for a receipt. The query is submitted before the call has the mutex, so that the queries of all
-   * waiting calls can share one batch. The store's answer can therefore be outdated when the handler starts. So if the
-   * entity commits a receipt with this id meanwhile, that receipt replaces the answer.
-   */
-  const findReceipt = (id: string): Lookup => {
-    const waiting = groups.flatMap(({ receipts }) => receipts).findLast((receipt) => receipt.id === id)
-    const answer = Deferred.makeUnsafe<string | undefined, PersistenceError>()
-    const lookup = { id, value: waiting === undefined ? Deferred.await(answer) : Effect.succeed(waiting.value) }
-    lookups.add(lookup)
-    store.receipts.submit({
-      key,
-      timeout,
-      input: () => waiting === undefined && lookups.has(lookup) ? { key, id } : undefined,
-      onResult: (value) => Deferred.doneUnsafe(answer, Effect.succeed(value)),
-      onTimeout: () => Deferred.doneUnsafe(answer, fail(new StoreUnavailable({ entity: key })))
-    })
-    return { value: Effect.suspend(() => lookup.value), end: Effect.sync(() => lookups.delete(lookup)) }
+    const newest = unstored.newest
+    if (isLost()) return askCallerToRepeat
+    return newest === undefined ? Effect.void : Deferred.await(newest.done)
   }
 
   /** Emits the stored row, and then each commit once it is stored. A slow reader skips the older commits. */
@@ -267,11 +229,11 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     calls,
     commit,
     gate,
-    findReceipt,
+    findReceipt: lookups.start,
     commits,
-    lose,
+    giveUpClaim,
     isLost,
-    /** Waits until the claim is lost, and then ends with the same interruption as `repeat`. */
+    /** Waits until the claim is lost, and then ends with the same interruption as `askCallerToRepeat`. */
     awaitLoss: Deferred.await(lost),
     /** Returns an upper bound for the current time of the store's clock. */
     latestNow,
@@ -282,7 +244,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
      * entity then needs a new claim before its next write.
      */
     isExpiring: () =>
-      Row.isEmpty(current) && !mutex.isTaken && groups.length === 0 && monotonicMillis(clock) - usedAt > callRetention
+      Row.isEmpty(current) && !mutex.isTaken && unstored.isEmpty && monotonicMillis(clock) - usedAt > callRetention
   }
 })
 

@@ -22,6 +22,7 @@ import { defaultEntityLimit, makeEntityLimit } from "../entities/capacity.ts"
 import { awaitLock, HoldsLock } from "../locks.ts"
 import { fatalHeader } from "../messages/callIds.ts"
 import * as Protocol from "../messages/protocol.ts"
+import { askCallerToRepeat } from "../messages/repeats.ts"
 import { idOf, keyOf } from "../names.ts"
 import { CurrentRunner, isTestClient, storedShard } from "../shards/currentRunner.ts"
 import * as DefaultStore from "../store/defaultStore.ts"
@@ -113,7 +114,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   // Give up if this runner has lost the shard's lock, so that the call is repeated. Another runner may have the shard
   // by now, and the claim above may have taken the row from it. That runner notices the loss only at its next write. If
   // this runner went on to write, that runner would meanwhile answer reads with an outdated state.
-  if (!shard.isHeld()) return yield* Activation.repeat
+  if (!shard.isHeld()) return yield* askCallerToRepeat
 
   const editors: States.Editors<S> = new Map()
   const buildHandlers = Effect.suspend(() => {

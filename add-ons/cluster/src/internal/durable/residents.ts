@@ -13,12 +13,13 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { addFinalizer, Scope } from "effect/Scope"
 import type { EntityLimit } from "../entities/capacity.ts"
-import { type DurableActivation, repeat } from "./activation.ts"
+import { askCallerToRepeat } from "../messages/repeats.ts"
+import type { DurableActivation } from "./activation.ts"
 
 interface Resident {
   readonly activation: Pick<
     DurableActivation<unknown, unknown, unknown>,
-    "isLost" | "isExpiring" | "lose" | "awaitLoss"
+    "isLost" | "isExpiring" | "giveUpClaim" | "awaitLoss"
   >
 }
 
@@ -53,7 +54,7 @@ export const make = <A extends Resident, R>(
   const unload = (entry: Entry<A>) => {
     loaded.delete(entry)
     idle.delete(entry)
-    entry.resident?.activation.lose()
+    entry.resident?.activation.giveUpClaim()
     entry.resident = undefined
   }
 
@@ -111,9 +112,9 @@ export const make = <A extends Resident, R>(
     let isHeld = true
     return {
       get: Effect.flatMap(use(entry), () => {
-        if (!isHeld) return repeat
+        if (!isHeld) return askCallerToRepeat
         const { resident } = entry
-        if (resident?.activation.isExpiring() === true) resident.activation.lose()
+        if (resident?.activation.isExpiring() === true) resident.activation.giveUpClaim()
         if (resident?.activation.isLost() === false) return Effect.succeed(resident)
         return Deferred.await(entry.loading ?? start(key, entry, context))
       }),
@@ -123,7 +124,7 @@ export const make = <A extends Resident, R>(
         if (entry.holders > 0) return Effect.void
         entries.delete(key)
         unload(entry)
-        if (entry.loading !== undefined) Deferred.doneUnsafe(entry.loading, repeat)
+        if (entry.loading !== undefined) Deferred.doneUnsafe(entry.loading, askCallerToRepeat)
         return entry.fiber === undefined ? Effect.void : Fiber.interrupt(entry.fiber)
       })
     }

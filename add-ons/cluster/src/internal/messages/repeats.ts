@@ -51,8 +51,8 @@ export const mark = <R extends Rpc.Any>({ id, requestId }: Reply.WithExit<R>, ho
 export const markRequest = <R extends Rpc.Any>({ requestId }: { readonly requestId: Snowflake }): Reply.Reply<R> =>
   new Reply.WithExit({ id: requestId, requestId, exit: Exit.interrupt(repeatMark) })
 
-/** Ends an attempt in the process of the client, so that the client repeats the call. */
-export const markAttempt = Effect.failCause(Cause.interrupt(repeatMark))
+/** Ends a handler or an attempt with the mark, so that the caller's client sends the call again. */
+export const askCallerToRepeat = Effect.failCause(Cause.interrupt(repeatMark))
 
 export const hasLostLock = (cause: Cause.Cause<unknown>): boolean => Cause.interruptors(cause).has(lostLockMark)
 
