@@ -4,11 +4,10 @@
  *
  * The check compares four versions of each part of the state. The versions are JSON, so a map is a list of pairs.
  */
-import * as Arr from "effect/Array"
 import * as Equal from "effect/Equal"
 import { formatJson } from "effect/Formatter"
 import * as Predicate from "effect/Predicate"
-import { isList, type List, matchElements } from "../state/unknownFields.ts"
+import { isList, type List, matchElements } from "../state/matchElements.ts"
 
 /**
  * The four versions of a part of the state:
@@ -18,20 +17,45 @@ import { isList, type List, matchElements } from "../state/unknownFields.ts"
  * - `found` is the current version, with the changes of other handlers.
  * - `written` is the result of the operation on `found`.
  *
- * For example, `[1, 2, 5, 6]` is an increment that keeps the other change, and `[1, 2, 5, 2]` is a lost update.
+ * For example, the timer has read 1, intends 2, and finds 5. If it writes 6, it keeps the other change. If it writes 2,
+ * that update is lost.
  */
-type Versions<A = unknown> = readonly [read: A, intended: A, found: A, written: A]
+interface Versions<A = unknown> {
+  readonly read: A
+  readonly intended: A
+  readonly found: A
+  readonly written: A
+}
 
-const each = <A, B>([a, b, c, d]: Versions<A>, f: (version: A) => B): Versions<B> => [f(a), f(b), f(c), f(d)]
+/** A value before and after an operation. */
+export interface Transition<A = unknown> {
+  readonly before: A
+  readonly after: A
+}
 
-const all = <A>(versions: Versions, is: (version: unknown) => version is A): versions is Versions<A> =>
-  versions.every(is)
+/** Combines an operation's change to the value that the timer has read with its change to the current value. */
+export const versionsOf = <A>(planned: Transition<A>, actual: Transition<A>): Versions<A> => ({
+  read: planned.before,
+  intended: planned.after,
+  found: actual.before,
+  written: actual.after
+})
+
+export const mapVersions = <A, B>(versions: Versions<A>, f: (version: A) => B): Versions<B> => ({
+  read: f(versions.read),
+  intended: f(versions.intended),
+  found: f(versions.found),
+  written: f(versions.written)
+})
+
+const areAll = <A>(versions: Versions, is: (version: unknown) => version is A): versions is Versions<A> =>
+  Object.values(versions).every(is)
 
 /**
  * Returns the key that identifies an element of a list. This is the key of a map entry, or the `id` of an object. For
  * an object without an `id`, it is the value of the first field, if that is a string.
  */
-const keyOf = (element: unknown): string | undefined => {
+const elementKey = (element: unknown): string | undefined => {
   if (isList(element)) return element.length === 2 ? formatJson(element[0]) : undefined
   if (!Predicate.isObject(element)) return undefined
   return element.id !== undefined ? formatJson(element.id) : Object.values(element).slice(0, 1).find(Predicate.isString)
@@ -39,7 +63,7 @@ const keyOf = (element: unknown): string | undefined => {
 
 /** Returns the elements of a list by their keys, or `undefined` if a key is missing or occurs twice. */
 const byKey = (list: List) => {
-  const elements = new Map(list.map((element) => [keyOf(element), element]))
+  const elements = new Map(list.map((element) => [elementKey(element), element]))
   return elements.size === list.length && !elements.has(undefined) ? elements : undefined
 }
 
@@ -51,12 +75,12 @@ const byKey = (list: List) => {
  * operation that limits the length of a list may drop some of the added elements.
  */
 const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
-  const [read, intended, found, written] = maps
+  const { found, intended, read, written } = maps
   const added = [...found.keys()].filter((key) => !read.has(key))
   const hasTrace = [...written.keys()].some((key) => !intended.has(key)) || added.some((key) => written.has(key))
   if (added.length > 0 && !hasTrace) return true
   const keys = new Set([...written.keys(), ...[...found.keys()].filter((key) => read.has(key))])
-  return [...keys].some((key) => overwrites(each(maps, (map) => map.get(key))))
+  return [...keys].some((key) => overwrites(mapVersions(maps, (map) => map.get(key))))
 }
 
 /**
@@ -71,8 +95,19 @@ const match = (before: List, after: List) =>
   ])
 
 /** Returns each element of `after` with its former version, if it has one. */
-const stepsOf = (before: List, after: List) =>
-  match(before, after).map((index, place) => [before[index ?? -1], after[place]] as const)
+const elementChanges = (before: List, after: List): ReadonlyArray<Transition> =>
+  match(before, after).map((formerIndex, index) => ({
+    before: formerIndex === undefined ? undefined : before[formerIndex],
+    after: after[index]
+  }))
+
+const isChanged = ({ after, before }: Transition): boolean => !Equal.equals(before, after)
+
+/** Checks one element. An element that the operation adds has no former version, and so overwrites nothing. */
+const overwritesElement = (planned: Transition, actual: Transition): boolean => {
+  const isAdded = planned.before === undefined || actual.before === undefined
+  return !isAdded && overwrites(versionsOf(planned, actual))
+}
 
 /**
  * Checks lists whose elements have no keys. To check a single element, this function needs its four versions. So it
@@ -81,13 +116,17 @@ const stepsOf = (before: List, after: List) =>
  * If the operation changes the same number of elements in both lists, these changes are paired in order. Otherwise,
  * `match` pairs the elements of the two results.
  */
-const overwritesByPlace = ([read, intended, found, written]: Versions<List>): boolean => {
-  const [planned, done] = [stepsOf(read, intended), stepsOf(found, written)]
-  const changed = (steps: typeof done) => steps.filter(([before, after]) => !Equal.equals(before, after))
-  const pairs = changed(planned).length === changed(done).length
-    ? Arr.zip(changed(planned), changed(done))
-    : Arr.zip(match(intended, written).map((index) => planned[index ?? -1]), done)
-  return pairs.some(([a, b]) => a?.[0] !== undefined && b[0] !== undefined && overwrites([...a, ...b]))
+const overwritesByPlace = ({ found, intended, read, written }: Versions<List>): boolean => {
+  const planned = elementChanges(read, intended)
+  const actual = elementChanges(found, written)
+  const plannedChanges = planned.filter(isChanged)
+  const actualChanges = actual.filter(isChanged)
+  if (plannedChanges.length === actualChanges.length) {
+    return plannedChanges.some((change, index) => overwritesElement(change, actualChanges[index]!))
+  }
+  return match(intended, written).some((plannedIndex, index) =>
+    plannedIndex !== undefined && overwritesElement(planned[plannedIndex]!, actual[index]!)
+  )
 }
 
 const countElements = (list: List): ReadonlyMap<string, number> => {
@@ -108,9 +147,8 @@ const countElements = (list: List): ReadonlyMap<string, number> => {
  * value by chance.
  */
 const restoresElement = (lists: Versions<List>): boolean => {
-  const [, , foundList, writtenList] = lists
-  if (writtenList.length <= foundList.length) return false
-  const [read, intended, found, written] = each(lists, countElements)
+  if (lists.written.length <= lists.found.length) return false
+  const { found, intended, read, written } = mapVersions(lists, countElements)
   return [...read].some(([element, count]) => {
     const isRestored = !found.has(element) && written.has(element)
     return isRestored && intended.get(element) === count
@@ -119,16 +157,16 @@ const restoresElement = (lists: Versions<List>): boolean => {
 
 /** Whether another handler has changed a part of the state, and the operation leaves no trace of that change. */
 export const overwrites = (versions: Versions): boolean => {
-  const [read, intended, found, written] = versions
+  const { found, intended, read, written } = versions
   if (Equal.equals(read, found)) return false
   if (Equal.equals(intended, written)) return true
-  if (all(versions, isList)) {
-    const maps = each(versions, byKey)
-    if (all(maps, Predicate.isMap)) return overwritesByKey(maps)
+  if (areAll(versions, isList)) {
+    const maps = mapVersions(versions, byKey)
+    if (areAll(maps, Predicate.isMap)) return overwritesByKey(maps)
     return restoresElement(versions) || overwritesByPlace(versions)
   }
-  if (!all(versions, Predicate.isObject)) return false
-  return Object.keys({ ...versions[0], ...versions[2] }).some((field) =>
-    overwrites(each(versions, (version) => version[field]))
+  if (!areAll(versions, Predicate.isObject)) return false
+  return Object.keys({ ...versions.read, ...versions.found }).some((field) =>
+    overwrites(mapVersions(versions, (version) => version[field]))
   )
 }
