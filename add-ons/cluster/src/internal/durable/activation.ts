@@ -172,7 +172,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       timeout,
       input: () => isLost() ? undefined : beginWrite(),
       onResult,
-      onTimeout: () => giveUpClaim(fail(new StoreUnavailable({ entity: key })))
+      onGiveUp: () => giveUpClaim(fail(new StoreUnavailable({ entity: key })))
     })
   }
 

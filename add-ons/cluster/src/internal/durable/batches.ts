@@ -32,7 +32,7 @@ export interface Job<I, O> {
   readonly input: () => I | undefined
   readonly onResult: (output: O) => void
   /** Runs when the job has reached its timeout, and also if the store rejects the input as invalid. */
-  readonly onTimeout: () => void
+  readonly onGiveUp: () => void
 }
 
 export interface Batches<I, O> {
@@ -76,57 +76,60 @@ const isRejected = (cause: Cause.Cause<unknown>): boolean => {
   return error instanceof EntityStoreError && error.isRejected === true
 }
 
-export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
-  const { blockedKeys = new Set(), maxJobs, run, sizeOf } = options
-  const clock = yield* Clock
-  const makeLane = (batchLength: number) => ({
-    /** The jobs without a result, also those in flight, with the times of their submission. */
-    open: new Map<Job<I, O>, number>(),
-    hasWork: Latch.makeUnsafe(),
-    failures: 0,
-    /**
-     * The maximum number of jobs in the next batch. It is halved each time the store rejects a batch as invalid, until
-     * the job with the invalid data is alone in its batch.
-     */
-    batchLength,
-    /**
-     * Whether the lane has met a locked row since it was last empty. Its batches then stay small, because one failed
-     * batch costs more time than many small batches.
-     */
-    isSearching: false
-  })
-  type Lane = ReturnType<typeof makeLane>
-  const lanes = [makeLane(maxJobs), makeLane(1), makeLane(1)] as const
-  const [main, retries, blocked] = lanes
-  /** Whether an attempt has succeeded since the last failure in `main`. */
-  const isWorking = () => main.failures === 0
-  let lastDeadline = -Infinity
-  /** The duration of the last successful attempt, in milliseconds. */
-  let latency = 0
+type Batch<I, O> = Array<{ readonly job: Job<I, O>; readonly input: I; readonly submittedAt: number }>
 
-  const add = (lane: Lane, job: Job<I, O>, submittedAt: number) => {
-    if (lane.open.size === 0) lane.isSearching = false
-    lane.open.set(job, submittedAt)
-    lane.hasWork.openUnsafe()
+interface Failure {
+  readonly cause: Cause.Cause<unknown>
+  /** Whether the store has worked for other jobs, both before and after the failed attempt. */
+  readonly othersSucceed: boolean
+}
+
+class Lane<I, O> {
+  /** The jobs without a result, also those in flight, with the times of their submission. */
+  readonly open = new Map<Job<I, O>, number>()
+  readonly hasWork = Latch.makeUnsafe()
+  failures = 0
+  /** The maximum number of jobs in the next batch. */
+  batchLength: number
+  /**
+   * Whether the lane has met a locked row since it was last empty. Its batches then stay small, because one failed
+   * batch costs more time than many small batches.
+   */
+  hasMetLockedRow = false
+  readonly #minTimeout: (failures: number) => number
+
+  constructor(settings: { readonly batchLength: number; readonly minTimeout: (failures: number) => number }) {
+    this.batchLength = settings.batchLength
+    this.#minTimeout = settings.minTimeout
   }
 
-  /** Removes a job from a lane. Returns whether the job was still in that lane. */
-  const end = ({ hasWork, open }: Lane, job: Job<I, O>): boolean => {
-    const wasOpen = open.delete(job)
-    if (open.size === 0) hasWork.closeUnsafe()
+  add(job: Job<I, O>, submittedAt: number): void {
+    if (this.open.size === 0) this.hasMetLockedRow = false
+    this.open.set(job, submittedAt)
+    this.hasWork.openUnsafe()
+  }
+
+  /** Returns whether the job was still in this lane. A job can reach its timeout while its batch is in flight. */
+  remove(job: Job<I, O>): boolean {
+    const wasOpen = this.open.delete(job)
+    if (this.open.size === 0) this.hasWork.closeUnsafe()
     return wasOpen
   }
 
-  type Batch = Array<{ readonly job: Job<I, O>; readonly input: I; readonly submittedAt: number }>
+  giveUp(job: Job<I, O>): void {
+    const wasOpen = this.remove(job)
+    if (wasOpen) job.onGiveUp()
+  }
 
-  const nextBatch = (lane: Lane) => {
-    const batch: Batch = []
+  /** Collects the inputs of the first jobs, and removes the cancelled jobs among them. */
+  nextBatch(sizeOf: Options<I, O>["sizeOf"]): Batch<I, O> {
+    const batch: Batch<I, O> = []
     let size = 0
-    for (const [job, submittedAt] of lane.open) {
-      if (batch.length >= lane.batchLength || size >= maxSize) break
+    for (const [job, submittedAt] of this.open) {
+      if (batch.length >= this.batchLength || size >= maxSize) break
       const input = job.input()
       if (input === undefined) {
-        end(lane, job)
+        this.remove(job)
         continue
       }
       batch.push({ job, input, submittedAt })
@@ -135,80 +138,111 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     return batch
   }
 
-  /**
-   * Returns the timeout of a lane's next attempt. It grows with `latency`, so that a slow database gets enough time.
-   */
-  const timeoutOf = (lane: Lane) => {
-    let least = 0
-    if (lane === main) least = mainTimeout
-    if (lane === blocked) least = mainTimeout * 2 ** (lane.failures + 1)
-    return Math.min(Math.max(least, retryTimeout + 4 * latency), maxTimeout)
+  /** Returns the timeout of the next attempt. It grows with `latency`, so that a slow database gets enough time. */
+  timeout(latency: number): number {
+    return Math.min(Math.max(this.#minTimeout(this.failures), retryTimeout + 4 * latency), maxTimeout)
+  }
+
+  recordSuccess(latency: number, maxJobs: number): void {
+    this.failures = 0
+    const wanted = this.hasMetLockedRow ? 1 : 2 * this.batchLength
+    // If the store is slow, make the batches large enough to empty the lane within `mainTimeout`.
+    const needed = Math.ceil(this.open.size * latency / mainTimeout)
+    this.batchLength = Math.min(Math.max(wanted, needed), maxJobs)
+  }
+}
+
+export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
+  const { blockedKeys = new Set(), maxJobs, run, sizeOf } = options
+  const clock = yield* Clock
+  const main = new Lane<I, O>({ batchLength: maxJobs, minTimeout: () => mainTimeout })
+  const retries = new Lane<I, O>({ batchLength: 1, minTimeout: () => retryTimeout })
+  const blocked = new Lane<I, O>({ batchLength: 1, minTimeout: (failures) => mainTimeout * 2 ** (failures + 1) })
+  const lanes = [main, retries, blocked]
+  /** Whether an attempt has succeeded since the last failure in `main`. */
+  const isWorking = () => main.failures === 0
+  /** The maximum of the deadlines of all jobs so far. */
+  let lastDeadline = -Infinity
+  /** The duration of the last successful attempt, in milliseconds. */
+  let latency = 0
+
+  const nextLaneAfterFailure = (lane: Lane<I, O>, batch: Batch<I, O>) => {
+    if (lane === main) return retries
+    return batch.length === 1 ? blocked : lane
   }
 
   /** Moves the jobs of a failed attempt to the end of their next lane. */
-  const onFailure = Effect.fnUntraced(function*(lane: Lane, batch: Batch, cause: Cause.Cause<unknown>, works: boolean) {
-    const { key } = batch[0]!.job
-    const isAlone = lane !== main && batch.length === 1
-    const next = isAlone || lane === blocked ? blocked : retries
-    for (const { job, submittedAt } of batch) if (end(lane, job)) add(next, job, submittedAt)
-    next.batchLength = 1
-    if (lane !== main) lane.isSearching = works
-    if (isAlone && works && !blockedKeys.has(key)) {
-      if (blockedKeys.size >= maxBlockedKeys) blockedKeys.clear()
-      blockedKeys.add(key)
-      yield* Effect.logWarning(
-        `the entity store fails for ${key}, but works for other entities. Look for a lock on its row`,
-        cause
-      )
+  const onFailure = Effect.fnUntraced(
+    function*(lane: Lane<I, O>, batch: Batch<I, O>, { cause, othersSucceed }: Failure) {
+      const next = nextLaneAfterFailure(lane, batch)
+      for (const { job, submittedAt } of batch) {
+        const wasOpen = lane.remove(job)
+        if (wasOpen) next.add(job, submittedAt)
+      }
+      next.batchLength = 1
+      if (lane !== main) lane.hasMetLockedRow = othersSucceed
+      const { key } = batch[0]!.job
+      const isRowLocked = next === blocked && batch.length === 1 && othersSucceed
+      if (isRowLocked && !blockedKeys.has(key)) {
+        if (blockedKeys.size >= maxBlockedKeys) blockedKeys.clear()
+        blockedKeys.add(key)
+        yield* Effect.logWarning(
+          `the entity store fails for ${key}, but works for other entities. Look for a lock on its row`,
+          cause
+        )
+      }
+      // If the store works, a locked row has caused the failure. So try the next jobs without a pause.
+      if (lane === retries && isWorking()) return
+      lane.failures++
+      if (lane.failures === 1 && lane === main) {
+        yield* Effect.logWarning("the entity store has failed, so calls wait. Check the database", cause)
+      }
+      yield* Effect.sleep(pause(lane.failures))
     }
-    // If the store works, a locked row has caused the failure. So try the next jobs without a pause.
-    if (lane === retries && isWorking()) return
-    lane.failures++
-    if (lane.failures === 1 && lane === main) {
-      yield* Effect.logWarning("the entity store has failed, so calls wait. Check the database", cause)
-    }
-    yield* Effect.sleep(pause(lane.failures))
-  })
+  )
 
-  const attempt = Effect.fnUntraced(function*(lane: Lane) {
+  const onSuccess = (lane: Lane<I, O>, batch: Batch<I, O>, outputOf: (input: I) => O) => {
+    // The first success after an outage counts for all lanes.
+    const recovered = isWorking() ? [lane] : lanes
+    for (const each of recovered) each.recordSuccess(latency, maxJobs)
+    for (const { input, job } of batch) {
+      blockedKeys.delete(job.key)
+      const wasOpen = lane.remove(job)
+      if (wasOpen) job.onResult(outputOf(input))
+    }
+  }
+
+  const attempt = Effect.fnUntraced(function*(lane: Lane<I, O>) {
     yield* lane.hasWork.await
     // Yield, so that further jobs of the same tick can join the batch.
     yield* Effect.yieldNow
-    const batch = nextBatch(lane)
+    const batch = lane.nextBatch(sizeOf)
     if (batch.length === 0) return
     const startedAt = monotonicMillis(clock)
     const wasWorking = isWorking()
     // End the attempt at the latest when all jobs have passed their deadlines. The earliest deadline would be a bad
     // limit: under load, some job is always near its deadline, so after an outage each attempt would be cut short.
-    const limit = Math.min(timeoutOf(lane), Math.max(lastDeadline - startedAt, checkInterval))
+    const limit = Math.min(lane.timeout(latency), Math.max(lastDeadline - startedAt, checkInterval))
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {
       if (!isWorking()) yield* Effect.logInfo("the entity store answers again")
       latency = monotonicMillis(clock) - startedAt
-      for (const each of isWorking() ? [lane] : lanes) {
-        each.failures = 0
-        // If the store is slow, make the batches large enough to empty the lane within `mainTimeout`.
-        const needed = Math.ceil(each.open.size * latency / mainTimeout)
-        each.batchLength = Math.min(Math.max(each.isSearching ? 1 : 2 * each.batchLength, needed), maxJobs)
-      }
-      for (const { input, job } of batch) {
-        blockedKeys.delete(job.key)
-        if (end(lane, job)) job.onResult(exit.value(input))
-      }
+      onSuccess(lane, batch, exit.value)
     } else if (!isRejected(exit.cause)) {
-      yield* onFailure(lane, batch, exit.cause, wasWorking && isWorking())
+      yield* onFailure(lane, batch, { cause: exit.cause, othersSucceed: wasWorking && isWorking() })
     } else if (batch.length > 1) {
+      // Halve the batches, until the job with the rejected data is alone in its batch.
       lane.batchLength = Math.ceil(batch.length / 2)
     } else {
-      for (const { job } of batch) if (end(lane, job)) job.onTimeout()
+      lane.giveUp(batch[0]!.job)
       yield* Effect.logError("the entity store has rejected the data of an entity", exit.cause)
     }
   })
 
-  const dropExpired = (lane: Lane) =>
+  const dropExpired = (lane: Lane<I, O>) =>
     Effect.sync(() => {
       const now = monotonicMillis(clock)
-      for (const [job, since] of lane.open) if (now - since >= job.timeout && end(lane, job)) job.onTimeout()
+      for (const [job, since] of lane.open) if (now - since >= job.timeout) lane.giveUp(job)
     })
 
   for (const lane of lanes) {
@@ -216,16 +250,17 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     yield* Effect.forkScoped(Effect.forever(lane.hasWork.whenOpen(Effect.delay(dropExpired(lane), checkInterval))))
   }
 
-  const isLate = ({ open }: Lane) => {
-    const [oldest = Infinity] = open.values()
-    return monotonicMillis(clock) - oldest > mainTimeout
+  const isLate = ({ open }: Lane<I, O>) => {
+    const [oldest] = open.values()
+    return oldest !== undefined && monotonicMillis(clock) - oldest > mainTimeout
   }
 
   const batches: Batches<I, O> = {
     submit: (job) => {
       const now = monotonicMillis(clock)
       lastDeadline = Math.max(lastDeadline, now + job.timeout)
-      add(blockedKeys.has(job.key) ? blocked : main, job, now)
+      const lane = blockedKeys.has(job.key) ? blocked : main
+      lane.add(job, now)
     },
     isSlowOrFailing: () => !isWorking() || isLate(main) || isLate(retries)
   }

@@ -25,7 +25,7 @@ const asEffect =
         timeout,
         input: () => isWanted ? input : undefined,
         onResult: (output) => resume(Effect.succeed(output)),
-        onTimeout: () => resume(fail(new StoreUnavailable({ entity: input.key })))
+        onGiveUp: () => resume(fail(new StoreUnavailable({ entity: input.key })))
       })
       return Effect.sync(() => {
         isWanted = false

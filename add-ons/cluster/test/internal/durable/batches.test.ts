@@ -37,7 +37,7 @@ describe("a locked row", () => {
     const submit = (key: string) => {
       const start = clock.currentTimeMillisUnsafe()
       const onResult = () => times.set(key, clock.currentTimeMillisUnsafe() - start)
-      batches.submit({ key, timeout: 30_000, input: () => key, onResult, onTimeout: () => undefined })
+      batches.submit({ key, timeout: 30_000, input: () => key, onResult, onGiveUp: () => undefined })
     }
     return { batches, lengths, submit, times }
   })

@@ -36,7 +36,7 @@ export const make = (store: StoreClient, key: string, timeout: number, unstored:
       timeout,
       input: () => needsQuery() ? { key, id } : undefined,
       onResult: (value) => Deferred.doneUnsafe(answer, Effect.succeed(value)),
-      onTimeout: () => Deferred.doneUnsafe(answer, fail(new StoreUnavailable({ entity: key })))
+      onGiveUp: () => Deferred.doneUnsafe(answer, fail(new StoreUnavailable({ entity: key })))
     })
     return { value: Effect.suspend(() => lookup.value), end: Effect.sync(() => lookups.delete(lookup)) }
   }
