@@ -133,7 +133,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
     handlers,
     awaitShardLock: awaitLock(shard.isHeld),
     call: Calls.make(activation, editors),
-    wake: timers === undefined ? Effect.void : Effect.setContext(timers.wake, context)
+    wake: timers === undefined ? Effect.void : Effect.setContext(timers.runDueTimers, context)
   }
 })
 

@@ -6,13 +6,13 @@
  *
  * 1. Runner A runs the timer as usual, and dies. Nothing records this first crash.
  * 2. Runner B gets the shard, and sees that the timer was already due before that moment. A may have started it, so the
- *    timer is a **suspect**. B stores a **mark** (the flag `isStarted`) in the timer, runs it, and dies too.
- * 3. Runner C finds the mark, and so knows that an attempt has not finished. C raises the timer's counter `crashes` to
- *    1, and runs the timer after a pause, again with a mark.
+ *    timer is a **suspect**. B stores the flag `isStarted` in the timer, runs it, and dies too.
+ * 3. Runner C finds the flag, and so knows that an attempt has not finished. C raises the timer's counter `crashes` to
+ *    1, and runs the timer after a pause, again with the flag.
  *
- * A mark costs an additional commit. That is why only suspects, and timers with `crashes` above 0, get one.
+ * The flag costs an additional commit. That is why only suspects, and timers with `crashes` above 0, get it.
  *
- * A crash also raises the counters of the healthy timers that were running with a mark. `isolate` separates them from
+ * A crash also raises the counters of the healthy timers that were running with the flag. `isolate` separates them from
  * the faulty timer.
  */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
