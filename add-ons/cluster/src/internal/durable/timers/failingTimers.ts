@@ -54,13 +54,20 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
     })
   }
 
+  const set = (name: string, { failures, key }: Omit<Failure, "nextAttempt">, pause: number) => {
+    entries.delete(name)
+    const [oldest] = entries.keys()
+    if (oldest !== undefined && entries.size >= maxEntries) entries.delete(oldest)
+    entries.set(name, { key, failures, nextAttempt: monotonicMillis(clock) + pause })
+  }
+
   return {
     get: (name: string) => entries.get(name),
-    set: (name: string, key: string, failures: number, pause: number) => {
-      entries.delete(name)
-      const [oldest] = entries.keys()
-      if (oldest !== undefined && entries.size >= maxEntries) entries.delete(oldest)
-      entries.set(name, { key, failures, nextAttempt: monotonicMillis(clock) + pause })
+    set,
+    /** Records that the entity with this key has failed to load for its timers. */
+    recordLoadFailure: (key: string) => {
+      const failures = (entries.get(key)?.failures ?? 0) + 1
+      set(key, { key, failures }, pauseAfter(failures))
     },
     delete: (name: string) => entries.delete(name)
   }
