@@ -42,10 +42,13 @@ export interface Hold<A> {
   readonly release: Effect.Effect<void>
 }
 
-export const make = <A extends Resident, R>(
-  { limit, onReached }: EntityLimit,
-  load: (key: string) => Effect.Effect<A, PersistenceError, R | Scope>
-) => {
+interface Loader<A, R> {
+  readonly load: (key: string) => Effect.Effect<A, PersistenceError, NoInfer<R> | Scope>
+  /** The context of the load, and of the handlers that it builds. */
+  readonly context: Context.Context<R>
+}
+
+export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
   const entries = new Map<string, Entry<A>>()
   const loaded = new Set<Entry<A>>()
   /** The loaded entities without a user, in the order of their last use. */
@@ -85,7 +88,7 @@ export const make = <A extends Resident, R>(
     return Effect.uninterruptible(Effect.andThen(count(1), Scope.use((scope) => addFinalizer(scope, count(-1)))))
   }
 
-  const start = (key: string, entry: Entry<A>, context: Context.Context<R>) => {
+  const start = <R>(key: string, entry: Entry<A>, { context, load }: Loader<A, R>) => {
     const loading = Deferred.makeUnsafe<A, PersistenceError>()
     entry.loading = loading
     const finish = (exit: Exit.Exit<A, PersistenceError>) => {
@@ -104,8 +107,8 @@ export const make = <A extends Resident, R>(
     return loading
   }
 
-  /** Holds an entity until `release`. If this hold loads the entity, its handlers get the given context. */
-  const hold = (key: string, context: Context.Context<R>): Hold<A> => {
+  /** Holds an entity until `release`. The hold uses `loader` whenever it finds the entity unloaded. */
+  const hold = <R>(key: string, loader: Loader<A, R>): Hold<A> => {
     const entry = entries.get(key) ?? { holders: 0, users: 0 }
     entries.set(key, entry)
     entry.holders++
@@ -116,7 +119,7 @@ export const make = <A extends Resident, R>(
         const { resident } = entry
         if (resident?.activation.isExpiring() === true) resident.activation.giveUpClaim()
         if (resident?.activation.isLost() === false) return Effect.succeed(resident)
-        return Deferred.await(entry.loading ?? start(key, entry, context))
+        return Deferred.await(entry.loading ?? start(key, entry, loader))
       }),
       release: Effect.suspend(() => {
         isHeld = false
