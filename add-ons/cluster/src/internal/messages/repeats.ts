@@ -10,7 +10,7 @@
  * ```
  *
  * The client also gets a marked reply from its own process, if the runner has refused a request because it knows its id
- * (see `runner/outgoingCalls.ts`).
+ * (see `runner/attempts.ts`).
  */
 import * as Cause from "effect/Cause"
 import { Abandon } from "effect/cluster/ClusterSchema"
