@@ -74,7 +74,7 @@ import type { ClusterStatus } from "./ClusterStatus.ts"
 import type { EntityStore } from "./EntityStore.ts"
 import type * as GossipCluster from "./GossipCluster.ts"
 import { lockTimes } from "./internal/locks.ts"
-import { layerLeases, leaseConfig } from "./internal/runner/runner.ts"
+import { layerLeaseConfig, layerLeases } from "./internal/runner/runner.ts"
 import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runnerInfo.ts"
 import { shardsOf } from "./internal/shards/currentRunner.ts"
 import * as SimulatedStore from "./internal/store/simulatedStore.ts"
@@ -191,7 +191,7 @@ export const layer = <R, E>(
 ): Layer.Layer<R | Services, E | StartError, Simulation.Services> => {
   const { leaseDuration: duration, shardingConfig } = options
   const cluster = { shardingConfig }
-  const runner = Layer.provide(layerRunner, leaseConfig(cluster))
+  const runner = Layer.provide(layerRunner, layerLeaseConfig(cluster))
   const messages = options.persistMessages === true ? sharedMessages : MessageStorage.layerNoop
   return application.pipe(
     Layer.provideMerge(EntitySteps.layer),
