@@ -19,7 +19,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
-import { keyOf } from "./openCalls.ts"
+import { addressKey } from "./openCalls.ts"
 
 /** After the limit was reached, the node reports the problem `TooManyEntities` for this many milliseconds. */
 const problemTime = 60_000
@@ -79,7 +79,7 @@ export class EntityCapacity
        * gives the place back.
        */
       const take = (address: EntityAddress) => {
-        const key = keyOf(address)
+        const key = addressKey(address)
         const place = places.get(key) ?? { address, holders: 0 }
         places.set(key, place)
         place.holders++
@@ -104,7 +104,7 @@ export class EntityCapacity
         admit: <E>(address: EntityAddress, send: Effect.Effect<void, E>): Effect.Effect<void, E | MailboxFull> =>
           !types.has(address.entityType) ? send : Effect.acquireUseRelease(
             Effect.suspend(() => {
-              if (places.size < limit || places.has(keyOf(address))) return Effect.succeed(take(address))
+              if (places.size < limit || places.has(addressKey(address))) return Effect.succeed(take(address))
               onReached()
               return Effect.fail(new MailboxFull({ address }))
             }),

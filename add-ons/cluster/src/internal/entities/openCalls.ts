@@ -24,21 +24,34 @@ export interface Request {
 
 type Respond = (reply: Reply.Reply<never>) => Effect.Effect<void>
 
-export class Call {
+interface Delivery {
   /** The entity that has got the call. */
-  activation: Activation | undefined
-  isStream = false
-  /** Whether the entity has got the call, but its handler has not started. */
-  isWaiting = false
-  /** The last defect of the call, and the times of its first and last defect in milliseconds. */
-  defect: { readonly cause: Cause.Cause<never>; readonly firstAt: number; readonly lastAt: number } | undefined
+  readonly activation: Activation
+  readonly isStream: boolean
+}
 
+/**
+ * A call becomes `Queued` when its entity gets it, and `Started` when its handler starts. If the entity restarts, it
+ * gets the call again, and the call returns to `Queued`.
+ */
+type Phase = { readonly _tag: "Undelivered" } | { readonly _tag: "Queued" | "Started"; readonly delivery: Delivery }
+
+/** The last defect of a call, and the times of its first and last defect in milliseconds. */
+interface Defect {
+  readonly cause: Cause.Cause<never>
+  readonly firstAt: number
+  readonly lastAt: number
+}
+
+export class IncomingCall {
   readonly requestId: Snowflake
   /** Removes the call from the list. */
   readonly forget: Effect.Effect<void>
   readonly #respond: Respond
   readonly #holdsLock: () => boolean
-  #delivery: Fiber.Fiber<unknown, unknown> | undefined
+  #sending: Fiber.Fiber<unknown, unknown> | undefined
+  #phase: Phase = { _tag: "Undelivered" }
+  #defect: Defect | undefined
   #isEnded = false
 
   constructor(requestId: Snowflake, respond: Respond, holdsLock: () => boolean, forget: () => void) {
@@ -48,31 +61,58 @@ export class Call {
     this.#holdsLock = holdsLock
   }
 
+  get isQueued(): boolean {
+    return this.#phase._tag === "Queued"
+  }
+
+  get defect(): Defect | undefined {
+    return this.#defect
+  }
+
+  isDeliveredTo(activation: Activation): boolean {
+    return this.#phase._tag !== "Undelivered" && this.#phase.delivery.activation === activation
+  }
+
+  onDelivered(delivery: Delivery): void {
+    this.#phase = { _tag: "Queued", delivery }
+  }
+
+  onStarted(): void {
+    if (this.#phase._tag === "Queued") this.#phase = { _tag: "Started", delivery: this.#phase.delivery }
+  }
+
+  recordDefect(cause: Cause.Cause<never>, now: number): void {
+    this.#defect = { cause, firstAt: this.#defect?.firstAt ?? now, lastAt: now }
+  }
+
   /** Passes the call to its entity, which can involve waiting until its handlers are built. `end` stops this wait. */
   deliver<E>(send: Effect.Effect<void, E>): Effect.Effect<void, E> {
     // `end` interrupts this fiber. The alternative, a race between `send` and a signal from `end`, would cost each call
     // a second fiber.
     const start = Effect.forkChild(Effect.onError(send, () => this.forget), { startImmediately: true })
-    return Effect.flatMap(start, (delivery) => {
-      this.#delivery = delivery
-      return Effect.flatMap(Fiber.await(delivery), (exit) => this.#isEnded ? Effect.void : exit)
+    return Effect.flatMap(start, (sending) => {
+      this.#sending = sending
+      return Effect.flatMap(Fiber.await(sending), (exit) => this.#isEnded ? Effect.void : exit)
     })
   }
 
-  /**
-   * Passes on a reply of the entity. In three cases, a reply that reports an interruption gets a special fiber id,
-   * which makes the caller repeat the call:
-   *
-   * - The runner has lost the shard's lock.
-   * - The entity is retiring (its shard moves or its runner stops), and the call is a stream or the entity is durable.
-   * - The entity is retiring during a restart after a defect. The restart would have repeated the call too.
-   */
+  /** Passes on a reply of the entity. An interruption may get a mark, which makes the caller repeat the call. */
   reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
     if (reply._tag === "Chunk") return respond(reply)
-    const { isDurable, isRestarting, isRetired } = this.activation ?? {}
-    const isSafeToRepeat = this.isStream || isDurable || isRestarting
-    const isRepeated = Exit.hasInterrupts(reply.exit) && (!this.#holdsLock() || (isRetired?.() && isSafeToRepeat))
+    const isRepeated = Exit.hasInterrupts(reply.exit) && this.#mustRepeat()
     return Effect.andThen(this.forget, respond(isRepeated ? mark(reply, this.#holdsLock()) : reply))
+  }
+
+  /** Whether the caller must send this call again after its handler was interrupted. */
+  #mustRepeat(): boolean {
+    if (!this.#holdsLock()) return true
+    if (this.#phase._tag === "Undelivered") return false
+    const { activation, isStream } = this.#phase.delivery
+    // An entity retires when its shard moves or its runner stops.
+    if (!activation.isRetired()) return false
+    if (isStream || activation.isDurable) return true
+    // A restart after a defect would have repeated the call too.
+    return activation.isRestarting
   }
 
   /** Answers the call in place of its entity. */
@@ -81,13 +121,13 @@ export class Call {
     const reply = new Reply.WithExit<never>({ id: requestId, requestId, exit: Exit.failCause(cause) })
     const stopDelivery = Effect.sync(() => {
       this.#isEnded = true
-      this.#delivery?.interruptUnsafe()
+      this.#sending?.interruptUnsafe()
     })
     return this.forget.pipe(Effect.andThen(this.#respond(reply)), Effect.andThen(stopDelivery))
   }
 }
 
-export const keyOf = ({ entityId, entityType }: EntityAddress) => `${entityType.length}:${entityType}${entityId}`
+export const addressKey = ({ entityId, entityType }: EntityAddress) => `${entityType.length}:${entityType}${entityId}`
 
 export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/cluster/internal/entities/openCalls", {
   make: Effect.gen(function*() {
@@ -96,13 +136,13 @@ export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/clus
      * The calls to each entity, by request id. After a connection error, a request arrives again with the same id, so
      * one id can have several attempts. The oldest one comes first. Effect Cluster runs that one, and refuses the others.
      */
-    const entities = new Map<string, Map<Snowflake, ReadonlyArray<Call>>>()
+    const entities = new Map<string, Map<Snowflake, ReadonlyArray<IncomingCall>>>()
     return {
-      add: ({ address, requestId }: Request, respond: Respond): Call => {
-        const key = keyOf(address)
-        const calls = entities.get(key) ?? new Map<Snowflake, ReadonlyArray<Call>>()
+      add: ({ address, requestId }: Request, respond: Respond): IncomingCall => {
+        const key = addressKey(address)
+        const calls = entities.get(key) ?? new Map<Snowflake, ReadonlyArray<IncomingCall>>()
         const attempts = () => calls.get(requestId) ?? []
-        const call: Call = new Call(requestId, respond, () => holds(address.shardId), () => {
+        const call: IncomingCall = new IncomingCall(requestId, respond, () => holds(address.shardId), () => {
           if (!attempts().includes(call)) return
           const others = attempts().filter((attempt) => attempt !== call)
           if (others.length > 0) calls.set(requestId, others)
@@ -112,8 +152,8 @@ export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/clus
         entities.set(key, calls.set(requestId, [...attempts(), call]))
         return call
       },
-      get: ({ address, requestId }: Request) => entities.get(keyOf(address))?.get(requestId)?.[0],
-      to: (address: EntityAddress) => [...entities.get(keyOf(address))?.values() ?? []].flat()
+      get: ({ address, requestId }: Request) => entities.get(addressKey(address))?.get(requestId)?.[0],
+      callsTo: (address: EntityAddress) => [...entities.get(addressKey(address))?.values() ?? []].flat()
     }
   })
 }) {

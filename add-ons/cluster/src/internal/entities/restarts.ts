@@ -23,7 +23,7 @@ import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
 import { repeatMark } from "../messages/repeats.ts"
 import type { Activation, Activations } from "./activation.ts"
-import type { Call, OpenCalls } from "./openCalls.ts"
+import type { IncomingCall, OpenCalls } from "./openCalls.ts"
 
 type Policy = Schedule.Schedule<unknown, unknown>
 
@@ -52,13 +52,11 @@ export const make = Effect.fnUntraced(function*(
   const isClosing = Latch.makeUnsafe()
   const restarts = new Set<Fiber.Fiber<unknown, unknown>>()
 
-  const recordDefect = (call: Call, cause: Cause.Cause<unknown>) => {
-    const lastAt = monotonicMillis(clock)
-    call.defect = { cause: Cause.die(Cause.squash(cause)), firstAt: call.defect?.firstAt ?? lastAt, lastAt }
-  }
+  const recordDefect = (call: IncomingCall, cause: Cause.Cause<unknown>) =>
+    call.recordDefect(Cause.die(Cause.squash(cause)), monotonicMillis(clock))
 
   const failCallsAfterRetryTime = Effect.fnUntraced(function*({ address, hasStarted }: Activation) {
-    for (const call of calls.to(address)) {
+    for (const call of calls.callsTo(address)) {
       if (call.defect === undefined || call.defect.lastAt - call.defect.firstAt < retryTime) continue
       yield* call.end(call.defect.cause)
       if (!hasStarted) continue
@@ -71,7 +69,7 @@ export const make = Effect.fnUntraced(function*(
   const repeatDroppedCalls = (activation: Activation) =>
     Effect.suspend(() => {
       if (!activation.isRetired()) return Effect.void
-      const dropped = calls.to(activation.address).filter((call) => call.activation === activation)
+      const dropped = calls.callsTo(activation.address).filter((call) => call.isDeliveredTo(activation))
       return Effect.forEach(dropped, (call) => call.end(Cause.interrupt(repeatMark)))
     })
 
@@ -110,7 +108,7 @@ export const make = Effect.fnUntraced(function*(
 
       const onDefect = Effect.fnUntraced(function*(cause: Cause.Cause<never>) {
         yield* Effect.logError("Defect building entity handlers", cause)
-        for (const call of calls.to(activation.address)) recordDefect(call, cause)
+        for (const call of calls.callsTo(activation.address)) recordDefect(call, cause)
         yield* failCallsAfterRetryTime(activation)
       })
       const attempts = Effect.sandbox(build).pipe(Effect.tapError(onDefect), Effect.retry(policy), Effect.orDie)
