@@ -17,23 +17,46 @@ export const sessionError = (message: string) =>
   new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) })
 
 /**
- * Returns a statement that frees the locks, and resets the idle timeout. `backend` identifies the lock session. If a
- * connection pooler sends the statement to another session, the statement does nothing and returns no row.
+ * A statement that frees the locks, and resets the idle timeout. `$1` is the server of the lock session, and `$2` its
+ * pid. If a connection pooler sends the statement to another session, the statement does nothing and returns no row.
  */
-const reset = (backend: string) => `SELECT pg_advisory_unlock_all()::text,
+const reset = `SELECT pg_advisory_unlock_all()::text,
     (SELECT set_config(name, reset_val, false) FROM pg_settings WHERE name = 'idle_session_timeout')
-  WHERE ${SharedSessions.backend} = '${backend}'`
+  WHERE ${SharedSessions.server} = $1 AND pg_backend_pid() = $2::int`
 
 /**
- * Returns a statement that ends the lock session from another session. It is needed if a connection pooler has moved
+ * A statement that ends the lock session from another session. It is needed if a connection pooler has moved
  * this runner's connection to another session. The runner can then no longer free its locks, and the pooler's other
- * clients could keep the lock session open forever.
+ * clients could keep the lock session open forever. The parameters are those of `reset`.
  */
-const terminate = (
-  server: string,
-  pid: string
-) => `SELECT pg_terminate_backend(${pid}) WHERE ${SharedSessions.server} = '${server}'
-    AND EXISTS (SELECT FROM pg_locks WHERE pid = ${pid} AND locktype = 'advisory')`
+const terminate = `SELECT pg_terminate_backend($2::int) WHERE ${SharedSessions.server} = $1
+    AND EXISTS (SELECT FROM pg_locks WHERE pid = $2::int AND locktype = 'advisory')`
+
+/** The shards whose entities may run under the locks of a session. */
+export class ShardsInUse {
+  readonly #shards = new Set<string>()
+  readonly #empty = Latch.makeUnsafe(true)
+  readonly awaitEmpty = this.#empty.await
+
+  get isEmpty(): boolean {
+    return this.#shards.size === 0
+  }
+
+  add(shard: string): void {
+    this.#shards.add(shard)
+    this.#empty.closeUnsafe()
+  }
+
+  delete(shard: string): void {
+    this.#shards.delete(shard)
+    if (this.isEmpty) this.#empty.openUnsafe()
+  }
+
+  clear(): void {
+    this.#shards.clear()
+    this.#empty.openUnsafe()
+  }
+}
 
 /** Wraps a connection of the pool. Closing the scope frees the locks. */
 export const make = Effect.fnUntraced(function*(pooled: Connection, times: AdvisoryTimes, now: () => number) {
@@ -67,56 +90,32 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     return answer
   }, Effect.tapError((error) => Deferred.fail(failure, error)))
 
-  /**
-   * Lends the connection to Effect's storage until the scope closes. The storage closes that scope when one of its
-   * operations times out or is interrupted, and a finalizer of the storage then tries to free all locks. The entities
-   * still run at that moment, so the session fails instead of sending the statement.
-   *
-   * Each statement checks the scope, because a finalizer that is added here would run after the one of the storage.
-   */
-  const reserve = Effect.map(Effect.scope, (loan): Connection => {
-    const runOnLoan = <A>(statement: Effect.Effect<A, SqlError>) =>
-      Effect.gen(function*() {
-        if (loan.state._tag === "Closed") yield* fail("an operation on the locks has timed out or was interrupted")
-        return yield* run(statement)
-      })
-    return {
-      execute: (...args) => runOnLoan(pooled.execute(...args)),
-      executeRaw: (...args) => runOnLoan(pooled.executeRaw(...args)),
-      executeValues: (...args) => runOnLoan(pooled.executeValues(...args)),
-      executeValuesUnprepared: (...args) => runOnLoan(pooled.executeValuesUnprepared(...args)),
-      executeUnprepared: (...args) => runOnLoan(pooled.executeUnprepared(...args)),
-      executeStream: (...args) => pooled.executeStream(...args)
-    }
-  })
   const execute = (statement: string) => run(pooled.executeValuesUnprepared(statement, []))
-  const readBackend = Effect.map(execute(`SELECT ${SharedSessions.backend}`), (rows) => String(rows[0]![0]))
-  const backend = yield* readBackend
-  const [server = "", pid = ""] = backend.split(" ")
+  const readIdentity = Effect.map(execute(SharedSessions.selectIdentity), SharedSessions.readIdentity)
+  const identity = yield* readIdentity
+  const parameters = [identity.server, identity.pid]
 
   // Free the locks when the scope closes. No statement is needed if an earlier one was interrupted, because the SQL
   // client has then closed the connection, which frees the locks. The same happens if the `reset` statement times out.
   yield* Effect.addFinalizer(() =>
-    isInterrupted ? Effect.void : pooled.executeValuesUnprepared(reset(backend), []).pipe(
-      Effect.tap((rows) => rows.length > 0 ? Effect.void : pooled.executeValuesUnprepared(terminate(server, pid), [])),
+    isInterrupted ? Effect.void : pooled.executeValuesUnprepared(reset, parameters).pipe(
+      Effect.tap((rows) => rows.length > 0 ? Effect.void : pooled.executeValuesUnprepared(terminate, parameters)),
       Effect.timeout(times.checkInterval),
       Effect.interruptible,
       Effect.ignore
     )
   )
 
-  const shards = new Set<string>()
-  const isUnused = Latch.makeUnsafe(true)
+  const shards = new ShardsInUse()
   const failAsShared = fail(
     "a connection pooler has given the database session that holds the shard locks to another connection"
   )
 
   return {
-    reserve,
+    /** Runs a statement of the wrapped connection, unless the session has failed. */
+    run,
     execute,
-    backend,
-    server,
-    pid,
+    identity,
     fail,
     failAsShared,
     /** Waits until the session fails, and then fails with the same error. */
@@ -124,20 +123,15 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     hasFailed: () => Deferred.isDoneUnsafe(failure),
     /** Fails if the connection no longer leads to this session. */
     verify: Effect.flatMap(
-      readBackend,
-      (found) => found === backend ? Effect.void : Effect.andThen(failAsShared, Deferred.await(failure))
+      readIdentity,
+      (found) =>
+        SharedSessions.isSameSession(found, identity)
+          ? Effect.void
+          : Effect.andThen(failAsShared, Deferred.await(failure))
     ),
-    /** The shards whose entities may run under the locks of this session. */
-    shards: shards as ReadonlySet<string>,
-    use: (shard: string) => {
-      shards.add(shard)
-      isUnused.closeUnsafe()
-    },
-    forget: (shard: string) => {
-      if (shards.delete(shard) && shards.size === 0) isUnused.openUnsafe()
-    },
+    shards,
     /** Waits until `shards` is empty, but no longer than PostgreSQL would keep the idle session open. */
-    awaitUnused: Effect.suspend(() => Effect.timeoutOption(isUnused.await, aliveAt + times.sessionTimeout - now()))
+    awaitUnused: Effect.suspend(() => Effect.timeoutOption(shards.awaitEmpty, aliveAt + times.sessionTimeout - now()))
   }
 })
 

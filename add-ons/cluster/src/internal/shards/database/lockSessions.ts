@@ -25,6 +25,7 @@ import * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
+import type { SqlError } from "effect/sql/SqlError"
 import * as LockSession from "./lockSession.ts"
 import * as SharedSessions from "./sharedSessions.ts"
 import type { AdvisoryTimes } from "./times.ts"
@@ -38,11 +39,36 @@ const reopenPause = 100
 
 const sharedError = LockSession.sessionError(`${SharedSessions.problem}. ${SharedSessions.remedy}`)
 
-/** Returns a client that always reserves the connection of a lock session. */
-const reserving = (sql: SqlClient, session: LockSession.LockSession): SqlClient =>
+/**
+ * Lends the connection to Effect's storage until the scope closes. The storage closes that scope when one of its
+ * operations times out or is interrupted, and a finalizer of the storage then tries to free all locks. The entities
+ * still run at that moment, so the session fails instead of sending the statement.
+ *
+ * Each statement checks the scope, because a finalizer that is added here would run after the one of the storage.
+ */
+const lendToEffect = (pooled: Connection, { fail, run }: LockSession.LockSession) =>
+  Effect.map(Effect.scope, (loan): Connection => {
+    const runOnLoan = <A>(statement: Effect.Effect<A, SqlError>) =>
+      Effect.gen(function*() {
+        const hasStorageGivenUp = loan.state._tag === "Closed"
+        if (hasStorageGivenUp) yield* fail("an operation on the locks has timed out or was interrupted")
+        return yield* run(statement)
+      })
+    return {
+      execute: (...args) => runOnLoan(pooled.execute(...args)),
+      executeRaw: (...args) => runOnLoan(pooled.executeRaw(...args)),
+      executeValues: (...args) => runOnLoan(pooled.executeValues(...args)),
+      executeValuesUnprepared: (...args) => runOnLoan(pooled.executeValuesUnprepared(...args)),
+      executeUnprepared: (...args) => runOnLoan(pooled.executeUnprepared(...args)),
+      executeStream: (...args) => pooled.executeStream(...args)
+    }
+  })
+
+/** Returns a client whose method `reserve` is replaced. */
+const reserving = (sql: SqlClient, reserve: SqlClient["reserve"]): SqlClient =>
   new Proxy(sql, {
     get: (target, key, client) => {
-      if (key === "reserve") return session.reserve
+      if (key === "reserve") return reserve
       if (key === "withoutTransforms") return () => client
       return Reflect.get(target, key)
     }
@@ -80,7 +106,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
   const wrap = Effect.fnUntraced(function*(pooled: Connection) {
     const locks = yield* LockSession.make(pooled, times, now)
     const services = yield* Layer.build(Layer.fresh(SqlRunnerStorage.layerStorage({}))).pipe(
-      Effect.provideService(SqlClient, reserving(sql, locks)),
+      Effect.provideService(SqlClient, reserving(sql, lendToEffect(pooled, locks))),
       Effect.provideService(ShardingConfig, config)
     )
     const session: Session = { ...locks, storage: Context.get(services, RunnerStorage) }

@@ -69,8 +69,8 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
       session: LockSession,
       keys: ReadonlyArray<number>
     ) => `INSERT INTO cluster_locks (shard_id, address, acquired_at)
-        SELECT '${prefix}' || objid, '${session.server} ${sessionTimeout} ${id}', now() FROM pg_locks
-        WHERE locktype = 'advisory' AND granted AND pid = ${session.pid}
+        SELECT '${prefix}' || objid, '${session.identity.server} ${sessionTimeout} ${id}', now() FROM pg_locks
+        WHERE locktype = 'advisory' AND granted AND pid = ${session.identity.pid}
           AND classid = ${namespace >>> 0} AND objsubid = 2 AND objid IN (${keys.join()})
       ON CONFLICT (shard_id) DO UPDATE SET address = excluded.address, acquired_at = excluded.acquired_at
         WHERE ${owner} = '${id}' OR NOT ${fromFormerServer(false)}

@@ -62,8 +62,10 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   yield* Layer.build(SqlRunnerStorage.layerMigrations({}))
   const { now, ...sessions } = yield* LockSessions.make(sql, times)
   // The methods for the table of runners use the pool, so they still work after this first session has ended.
-  const { backend: first, storage: table } = sessions.latest()
-  const owners = PostgresOwners.make(first.replace(" ", "/"), times.sessionTimeout, now)
+  const { identity, storage: table } = sessions.latest()
+  // No other process has had this session, so its identity also serves as the id of this process.
+  const processId = `${identity.server}/${identity.pid}`
+  const owners = PostgresOwners.make(processId, times.sessionTimeout, now)
   const keyOf = yield* PostgresUnlocks.keys
   const unlock = yield* PostgresUnlocks.make((statement) => sessions.latest().execute(statement))
   let registered: MachineId | undefined
@@ -92,7 +94,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     yield* session.execute(takeLock(machineId, times.sessionTimeout))
     yield* session.execute(markRow(machineId))
     claims.set(session, machineId)
-    owners.notePrimary(session.server)
+    owners.notePrimary(session.identity.server)
   })
 
   const check: typeof table.refresh = (address, shards) =>
@@ -115,7 +117,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     }))
 
   const refresh: typeof table.refresh = Effect.fnUntraced(function*(address, shards) {
-    if (![...sessions.open].some((session) => session.hasFailed() && session.shards.size > 0)) {
+    if (![...sessions.open].some((session) => session.hasFailed() && !session.shards.isEmpty)) {
       return yield* check(address, shards)
     }
     // A failed session still has shards. Report their loss immediately, and open the new session in the background.
@@ -142,12 +144,12 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
         if (!unlocked.includes(true) && !session.hasFailed()) yield* warn
       }
       const granted = locked.filter((shard) => usable.has(keyOf(shard)))
-      for (const shard of granted) session.use(String(shard))
+      for (const shard of granted) session.shards.add(String(shard))
       return granted
     }))
 
   const release: typeof table.release = Effect.fnUntraced(function*(address, shard) {
-    for (const session of sessions.open) session.forget(String(shard))
+    for (const session of sessions.open) session.shards.delete(String(shard))
     const session = sessions.latest()
     // A failed session needs no release, because it frees its locks when it closes.
     if ((yield* unlock(shard)) || session.hasFailed()) return
@@ -155,7 +157,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   })
 
   const releaseAll: typeof table.releaseAll = Effect.fnUntraced(function*(address) {
-    for (const session of sessions.open) session.shards.forEach(session.forget)
+    for (const session of sessions.open) session.shards.clear()
     yield* inSession(Effect.fnUntraced(function*(session) {
       // Verify the session first. Behind a connection pooler, the release could free the locks of another runner.
       yield* session.verify
@@ -172,16 +174,17 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
 
   const sweep = Effect.gen(function*() {
     const session = sessions.latest()
-    const [server, backend] = (yield* sql.unsafe(
+    const rows = yield* sql.unsafe(
       `WITH runners AS (${deleteEnded(owners.noFormerOwner())}), owners AS (${owners.deleteExpired()})
-      SELECT ${SharedSessions.server}, ${SharedSessions.backend}`
-    ).valuesUnprepared)[0]!
-    owners.notePrimary(String(server))
+      ${SharedSessions.selectIdentity}`
+    ).valuesUnprepared
+    const pooledSession = SharedSessions.readIdentity(rows)
+    owners.notePrimary(pooledSession.server)
     // The query above has used another connection of the pool. If it has nevertheless run in the lock session, a
     // connection pooler shares sessions between its clients. `session.verify` can miss such a pooler, because it only
     // notices that the session of a connection changes. An idle pooler gives all connections the same session each
     // time.
-    if (backend === session.backend) yield* session.failAsShared
+    if (SharedSessions.isSameSession(pooledSession, session.identity)) yield* session.failAsShared
   })
 
   const noteUnregistered = Effect.sync(() => {
