@@ -10,6 +10,14 @@
  * **former server**: the primary before the failover or restart. B takes the shard only after A has deleted its rows,
  * or after A's `sessionTimeout` has passed, by which time A has stopped its entities. B measures this wait on its own
  * clock, so the clocks of the servers do not matter.
+ *
+ * A row looks like this. Its `shard_id` has the key of the lock. Its `address` has the start time of the server, the
+ * owner's `sessionTimeout`, and the id of the owner.
+ *
+ * ```text
+ * shard_id           address
+ * advisory:1000017   1767225600.123456 8000 1767225600.123456/4242
+ * ```
  */
 import type { LockSession } from "./lockSession.ts"
 import { namespace } from "./postgresUnlocks.ts"
@@ -24,7 +32,21 @@ const prefix = "advisory:"
 const isRecord = `cluster_locks.shard_id LIKE '${prefix}%'`
 
 /** The column `address` contains the server, the owner's `sessionTimeout` and the owner, with spaces between them. */
-const [server, timeout, owner] = [1, 2, 3].map((field) => `split_part(cluster_locks.address, ' ', ${field})`)
+const addressPart = (position: number) => `split_part(cluster_locks.address, ' ', ${position})`
+const fields = { server: addressPart(1), timeout: `${addressPart(2)}::bigint`, owner: addressPart(3) }
+
+/** The view `pg_locks` shows the first key of a lock as an unsigned number, in the column `classid`. */
+const unsignedNamespace = namespace >>> 0
+
+/** Selects the locks in `pg_locks` that have two keys of 32 bits, as those of Effect do, and not one key of 64 bits. */
+const isTwoKeyLock = "objsubid = 2"
+
+/**
+ * Returns an SQL condition for the rows from a former server that meet `condition`. It uses `CASE`, so that PostgreSQL
+ * does not evaluate `condition` for Effect's own rows, whose `address` contains no timeout.
+ */
+const fromFormerServer = (condition: string) =>
+  `CASE WHEN ${isRecord} AND ${fields.server} <> ${SharedSessions.server} THEN ${condition} ELSE false END`
 
 /** Returns a statement that deletes the matching rows. It skips locked rows, so that it cannot cause a deadlock. */
 const deleteWhere = (condition: string) => `DELETE FROM cluster_locks WHERE shard_id IN (
@@ -38,19 +60,16 @@ const deleteWhere = (condition: string) => `DELETE FROM cluster_locks WHERE shar
  * @param now returns a monotonic time in milliseconds
  */
 export const make = (id: string, sessionTimeout: number, now: () => number) => {
-  let primary = { server: "", since: Infinity }
+  let primary: { readonly server: string; readonly since: number } | undefined
 
-  /**
-   * Returns an SQL condition for rows from a former server. If `hasExpired` is true, the condition selects the rows
-   * whose owner must have stopped its entities by now. Otherwise, it selects the rows whose owner may still run
-   * entities.
-   */
-  const fromFormerServer = (hasExpired: boolean) => {
-    const known = Math.max(0, Math.floor(now() - primary.since))
-    const waited = `CASE WHEN ${SharedSessions.server} = '${primary.server}' THEN ${known} ELSE 0 END`
-    return `CASE WHEN ${isRecord} AND ${server} <> ${SharedSessions.server}
-      THEN (${timeout}::bigint <= ${waited}) = ${hasExpired} ELSE false END`
+  /** Returns an SQL expression for the milliseconds since this process has learned that the server is the primary. */
+  const waitedTime = () => {
+    if (primary === undefined) return "0"
+    const waited = Math.max(0, Math.floor(now() - primary.since))
+    return `CASE WHEN ${SharedSessions.server} = '${primary.server}' THEN ${waited} ELSE 0 END`
   }
+  const formerOwnerHasStopped = () => fromFormerServer(`${fields.timeout} <= ${waitedTime()}`)
+  const formerOwnerMayRun = () => fromFormerServer(`${fields.timeout} > ${waitedTime()}`)
 
   return {
     /**
@@ -58,7 +77,7 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
      * lock, so the wait for the owners of locks from former servers starts at this moment.
      */
     notePrimary: (server: string) => {
-      if (server !== primary.server) primary = { server, since: now() }
+      if (server !== primary?.server) primary = { server, since: now() }
     },
     /**
      * Returns a statement that records this process as the owner of the locks that a session holds. The statement
@@ -71,13 +90,13 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
     ) => `INSERT INTO cluster_locks (shard_id, address, acquired_at)
         SELECT '${prefix}' || objid, '${session.identity.server} ${sessionTimeout} ${id}', now() FROM pg_locks
         WHERE locktype = 'advisory' AND granted AND pid = ${session.identity.pid}
-          AND classid = ${namespace >>> 0} AND objsubid = 2 AND objid IN (${keys.join()})
+          AND classid = ${unsignedNamespace} AND ${isTwoKeyLock} AND objid IN (${keys.join()})
       ON CONFLICT (shard_id) DO UPDATE SET address = excluded.address, acquired_at = excluded.acquired_at
-        WHERE ${owner} = '${id}' OR NOT ${fromFormerServer(false)}
+        WHERE ${fields.owner} = '${id}' OR NOT ${formerOwnerMayRun()}
       RETURNING substr(shard_id, ${prefix.length + 1})`,
-    deleteOwn: deleteWhere(`${isRecord} AND ${owner} = '${id}'`),
-    deleteExpired: () => deleteWhere(fromFormerServer(true)),
+    deleteOwn: deleteWhere(`${isRecord} AND ${fields.owner} = '${id}'`),
+    deleteExpired: () => deleteWhere(formerOwnerHasStopped()),
     /** Returns an SQL condition that is true if no owner from a former server can still be running entities. */
-    noFormerOwner: () => `NOT EXISTS (SELECT FROM cluster_locks WHERE ${fromFormerServer(false)})`
+    noFormerOwner: () => `NOT EXISTS (SELECT FROM cluster_locks WHERE ${formerOwnerMayRun()})`
   }
 }
