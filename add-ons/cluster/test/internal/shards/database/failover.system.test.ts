@@ -9,7 +9,7 @@ import { Runner, RunnerAddress, ShardId, ShardingConfig } from "effect/cluster"
 import { SqlClient } from "effect/sql"
 import * as Postgres from "../../../../../tests/servers/postgres.ts"
 import * as Relay from "../../../../../tests/servers/relay.ts"
-import * as PostgresSession from "../../../../src/internal/shards/database/postgresSession.ts"
+import * as PostgresRunnerStorage from "../../../../src/internal/shards/database/postgresRunnerStorage.ts"
 import * as Times from "../../../../src/internal/shards/database/times.ts"
 import { keepAdding } from "./counters.ts"
 import { callAll, keepCalling, makeCluster, type Options, shareShards, until } from "./probes.ts"
@@ -192,7 +192,7 @@ describe.skipIf(Postgres.isSkipped)("a failover of PostgreSQL", { concurrent: tr
       const url = yield* server.create("listed")
       const relay = yield* Relay.start(server.port)
       const [far, near] = [yield* connect(Relay.through(relay, url)), yield* connect(url)]
-      const open = PostgresSession.make(Times.advisoryLocks(ShardingConfig.defaults, lockTimeout))
+      const open = PostgresRunnerStorage.make(Times.advisoryLocks(ShardingConfig.defaults, lockTimeout))
       const own = yield* Effect.provideService(open, SqlClient.SqlClient, far)
       const other = yield* Effect.provideService(open, SqlClient.SqlClient, near)
       const address = RunnerAddress.make("a", 0)

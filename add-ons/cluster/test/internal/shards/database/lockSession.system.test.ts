@@ -7,7 +7,7 @@ import { Effect, Layer, Redacted, type Scope } from "effect"
 import { Runner, RunnerAddress, ShardId, ShardingConfig } from "effect/cluster"
 import { SqlClient } from "effect/sql"
 import * as Postgres from "../../../../../tests/servers/postgres.ts"
-import * as PostgresSession from "../../../../src/internal/shards/database/postgresSession.ts"
+import * as PostgresRunnerStorage from "../../../../src/internal/shards/database/postgresRunnerStorage.ts"
 import * as Times from "../../../../src/internal/shards/database/times.ts"
 import { until } from "./probes.ts"
 
@@ -17,7 +17,7 @@ const times = Times.advisoryLocks(config, 7000)
 const shard = ShardId.make("default", 1)
 
 const startRunner = Effect.fnUntraced(function*(name: string) {
-  const storage = yield* PostgresSession.make(times)
+  const storage = yield* PostgresRunnerStorage.make(times)
   const address = RunnerAddress.make(name, 0)
   yield* storage.register(Runner.make({ address, groups: ["default"], weight: 1 }), true)
   return {
