@@ -3,7 +3,7 @@
  *
  * The runner also holds a second lease, its **label**, whose name contains its number of shards. An example is
  * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
- * shards at the same time, and find each other by these labels (see `shardCount.ts`).
+ * shards at the same time, and find each other by these labels (see `runnerAnnouncement.ts`).
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { Lease } from "@effect-gossip/lease/Lease"
@@ -14,7 +14,7 @@ import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
 import { RunnerInfo } from "../../runnerInfo.ts"
-import * as ShardCount from "../shardCount.ts"
+import * as RunnerAnnouncement from "../runnerAnnouncement.ts"
 import { Admission } from "./admission.ts"
 import * as CallChecks from "./callChecks.ts"
 
@@ -42,8 +42,8 @@ export const make = Effect.gen(function*() {
   const isHeld = Latch.makeUnsafe()
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
-  const count = yield* ShardCount.make({ hasLeases: true })
-  const label = () => `${count.label}:${machineId}`
+  const announcement = yield* RunnerAnnouncement.make("Leases")
+  const label = () => `${announcement.label}:${machineId}`
   const names = () => [name(), label()]
   const admission = new Admission(self, Math.ceil(lease.duration / interval), machineId % maxStagger)
   const callable = yield* CallChecks.make(self)
@@ -59,7 +59,14 @@ export const make = Effect.gen(function*() {
     () => Effect.sync(() => admission.recordStoreFailure())
   )
 
-  const readLabels = lease.holders(ShardCount.labelPrefix)
+  const readLabels = lease.holders(RunnerAnnouncement.labelPrefix)
+
+  /** Reports a conflict with the holders of the given labels, if there is one, and returns that conflict. */
+  const reportAnyConflict = Effect.fnUntraced(function*(holders: ReadonlyMap<string, string>) {
+    const conflict = yield* announcement.findConflict(Array.from(holders, ([label, runner]) => ({ label, runner })))
+    if (conflict !== undefined) yield* announcement.reportConflict(conflict)
+    return conflict
+  })
 
   /**
    * Returns whether this process holds both leases, and is in conflict with no other runner. If the result is false,
@@ -67,7 +74,8 @@ export const make = Effect.gen(function*() {
    */
   const confirm = Effect.gen(function*() {
     const labels = yield* readLabels
-    const isConfirmed = (yield* count.checkCompatibility(labels)) && labels.has(label()) && names().every(lease.holds)
+    const conflict = yield* reportAnyConflict(labels)
+    const isConfirmed = conflict === undefined && labels.has(label()) && names().every(lease.holds)
     if (!isConfirmed) yield* lease.release(names())
     return isConfirmed
   })
@@ -91,9 +99,9 @@ export const make = Effect.gen(function*() {
     const runners = { reached, missing: others.filter((id) => !reached.includes(id)) }
     const wasCutOff = admission.isCutOff
     if (lease.holds(name())) {
-      if (!admission.mayStay(runners) || (yield* count.mustResign)) yield* lease.release(names())
+      if (!admission.mayStay(runners) || (yield* announcement.mustResign)) yield* lease.release(names())
     } else if (
-      (yield* count.checkCompatibility(yield* readLabels)) &&
+      (yield* reportAnyConflict(yield* readLabels)) === undefined &&
       admission.mayEnter(runners, alive.filter((member) => info.of(member)._tag === "Some").length)
     ) {
       if (!holders.has(name())) yield* lease.acquire(names())
@@ -103,14 +111,16 @@ export const make = Effect.gen(function*() {
     return runners.missing.length === 0
   })
 
-  const withdraw = Effect.suspend(() => isHeld.closeUnsafe() ? Effect.ignore(count.withdraw) : Effect.void)
+  const withdraw = Effect.suspend(() =>
+    isHeld.closeUnsafe() ? Effect.ignore(announcement.announceStopping) : Effect.void
+  )
 
   const maintainLease = Effect.fnUntraced(function*(runner: Runner) {
     yield* mayBeLost.close
     if (!lease.holds(name())) yield* withdraw
     const reachesAll = yield* Effect.orElseSucceed(acquireOrResign, () => false)
     if (lease.holds(name()) && !isHeld.isOpen() && (yield* Effect.orElseSucceed(confirm, () => false))) {
-      yield* Effect.uninterruptible(Effect.andThen(count.announce(runner), isHeld.open)).pipe(
+      yield* Effect.uninterruptible(Effect.andThen(announcement.announce(runner), isHeld.open)).pipe(
         Effect.tapError(({ message }) => Effect.logError(`could not announce this runner: ${message}`)),
         Effect.catch(() => Effect.sleep("1 minute"))
       )
@@ -129,7 +139,7 @@ export const make = Effect.gen(function*() {
     /** Gets the lease in the background, and gets it again after each loss. */
     start: (runner: Runner) =>
       Effect.andThen(
-        count.start,
+        announcement.blockReadiness,
         FiberHandle.run(leaseLoop, Effect.forever(maintainLease(runner)), { onlyIfMissing: true })
       ),
     stop: Effect.gen(function*() {

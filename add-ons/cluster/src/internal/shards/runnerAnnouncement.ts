@@ -1,5 +1,7 @@
 /**
- * Prevents runners with different values of `shardsPerGroup` from hosting shards at the same time. An entity would
+ * Announces that this process is a runner, and finds the runners whose settings do not fit its own.
+ *
+ * Runners with different values of `shardsPerGroup` must not host shards at the same time. An entity would
  * otherwise belong to two shards with two locks, and could run twice.
  *
  * A runner writes a **label** with its number, such as `shard-count:300`, to the storage of the locks. It then reads
@@ -32,16 +34,30 @@ const remedies = {
   WrongStorage: "Give all runners the same option storage. To change it, stop all runners with the former value"
 }
 
-type Labels = Iterable<readonly [label: string, runner: string]>
+/** A label, with the name of the runner that has written it. */
+interface RunnerLabel {
+  readonly label: string
+  readonly runner: string
+}
 
 interface Conflict {
   readonly kind: keyof typeof remedies
   readonly message: string
 }
 
-const describeLocks = (hasLeases: boolean) => hasLeases ? "leases" : "in a database"
+type Locks = "Leases" | "Database"
 
-export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLeases: boolean }) {
+const lockDescriptions: Record<Locks, string> = { Leases: "leases", Database: "in a database" }
+
+/** Returns the kind of locks in the metadata of a member, if the member has announced one. */
+const locksOf = ({ hasLeases }: ReturnType<typeof infoOf>): Locks | undefined => {
+  if (hasLeases === undefined) return undefined
+  return hasLeases ? "Leases" : "Database"
+}
+
+export const make = Effect.fnUntraced(function*(locks: Locks) {
+  const hasLeases = locks === "Leases"
+  const otherLocks: Locks = hasLeases ? "Database" : "Leases"
   const membership = yield* Membership
   const info = yield* RunnerInfo
   const readiness = yield* Readiness
@@ -50,15 +66,16 @@ export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLea
   const { id: self } = yield* membership.self
   let condition: Condition | undefined
   let conflict: Conflict | undefined
-  let since = 0
+  /** The time of the last announcement, in Unix milliseconds. */
+  let since: number | undefined
   let isAnnounced = false
 
-  const retract = Effect.suspend(() => {
+  const clearMetadata = Effect.suspend(() => {
     if (!isAnnounced) return Effect.void
     isAnnounced = false
     return Effect.ignore(info.set(noRunner))
   })
-  yield* Effect.addFinalizer(() => retract)
+  yield* Effect.addFinalizer(() => clearMetadata)
   for (const kind of Struct.keys(remedies)) {
     yield* (yield* Status).addProblems(
       { kind, severity: "Error" },
@@ -72,29 +89,32 @@ export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLea
   const announced = Effect.map(membership.members, (members) =>
     members.flatMap((member) => {
       const count = member.status === "Alive" ? infoOf(info, member).shards : undefined
-      return count === undefined ? [] : [[`${labelPrefix}${count}`, member.id] as const]
+      return count === undefined ? [] : [{ label: `${labelPrefix}${count}`, runner: member.id }]
     }))
   const countOf = (label: string) => Number.parseInt(label.slice(labelPrefix.length))
 
   const membersWithOtherLocks = Effect.map(
     membership.members,
-    (members) => members.filter((member) => member.id !== self && infoOf(info, member).hasLeases === !hasLeases)
+    (members) => members.filter((member) => member.id !== self && locksOf(infoOf(info, member)) === otherLocks)
   )
 
-  const findConflict = Effect.fnUntraced(function*(labels: Labels): Effect.fn.Return<Conflict | undefined> {
-    const [other] = yield* membersWithOtherLocks
-    if (other !== undefined) {
-      const message = `this runner takes no shards, because its shard locks are ${describeLocks(hasLeases)}, `
-        + `and those of ${other.id} are ${describeLocks(!hasLeases)}`
-      return { kind: "WrongStorage", message }
+  const findConflict = Effect.fnUntraced(
+    function*(labels: ReadonlyArray<RunnerLabel>): Effect.fn.Return<Conflict | undefined> {
+      const [other] = yield* membersWithOtherLocks
+      if (other !== undefined) {
+        const message = `this runner takes no shards, because its shard locks are ${lockDescriptions[locks]}, `
+          + `and those of ${other.id} are ${lockDescriptions[otherLocks]}`
+        return { kind: "WrongStorage", message }
+      }
+      const inMetadata = yield* announced
+      const found = [...labels, ...inMetadata].find(({ label }) => countOf(label) !== shards)
+      if (found === undefined) return undefined
+      const { label, runner } = found
+      const message = `this runner takes no shards, because its shardsPerGroup is ${shards}, `
+        + `and ${runner} has ${countOf(label)}`
+      return { kind: "WrongShardCount", message }
     }
-    const found = [...labels, ...yield* announced].find(([label]) => countOf(label) !== shards)
-    if (found === undefined) return undefined
-    const [label, runner] = found
-    const message = `this runner takes no shards, because its shardsPerGroup is ${shards}, `
-      + `and ${runner} has ${countOf(label)}`
-    return { kind: "WrongShardCount", message }
-  })
+  )
 
   return {
     label: `${labelPrefix}${shards}`,
@@ -103,29 +123,26 @@ export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLea
     /** Whether a member with the other kind of locks became a runner before this one. In a tie, the lower name stays. */
     mustResign: Effect.map(membersWithOtherLocks, (members) =>
       members.some((member) => {
-        const otherSince = infoOf(info, member).since ?? Infinity
+        const otherSince = infoOf(info, member).since
+        if (since === undefined || otherSince === undefined) return false
         return otherSince < since || (otherSince === since && member.id < self)
       })),
     /**
      * Makes the node report that it is not ready, until `announce` runs. A process that only calls entities never runs
      * this effect, so its readiness is not affected.
      */
-    start: Effect.gen(function*() {
+    blockReadiness: Effect.gen(function*() {
       condition ??= yield* Scope.provide(readiness.add("runner", "this process is not yet a runner"), scope)
     }),
-    /**
-     * Returns true if there is no conflict, so that this runner may host shards. Otherwise, it reports the conflict.
-     * `labels` are the stored labels, each with the name of its runner.
-     */
-    checkCompatibility: Effect.fnUntraced(function*(labels: Labels) {
-      const found = yield* findConflict(labels)
-      if (found === undefined) return true
+    /** Compares this runner with the given labels from the storage, and with the metadata of all members. */
+    findConflict,
+    /** Logs a conflict, makes the node report that it is not ready, and removes the announcement of this runner. */
+    reportConflict: Effect.fnUntraced(function*(found: Conflict) {
       const isNew = conflict?.kind !== found.kind
       conflict = found
       condition?.setUnsafe(found.message)
       if (isNew) yield* Effect.logWarning(`${found.message}. ${remedies[found.kind]}`)
-      yield* retract
-      return false
+      yield* clearMetadata
     }),
     announce: Effect.fnUntraced(function*(runner: Runner) {
       isAnnounced = true
@@ -138,6 +155,6 @@ export const make = Effect.fnUntraced(function*({ hasLeases }: { readonly hasLea
      * Announces that this process is no runner anymore. The number of shards and the kind of locks stay in the
      * metadata, because the entities of this process may still run.
      */
-    withdraw: Effect.suspend(() => isAnnounced ? info.set({ ...noRunner, shards, hasLeases }) : Effect.void)
+    announceStopping: Effect.suspend(() => isAnnounced ? info.set({ ...noRunner, shards, hasLeases }) : Effect.void)
   }
 })
