@@ -27,21 +27,24 @@ const reachesMost = ({ missing, reached }: Runners): boolean =>
     ? !missing.includes([...reached, ...missing].sort()[0]!)
     : reached.length > missing.length
 
+interface Options {
+  /** The number of checks in the duration of a lease. */
+  readonly checksPerLease: number
+  /** A small random number of checks, for the wait in `mayEnter`. */
+  readonly stagger: number
+}
+
 export class Admission {
   readonly #self: string
-  readonly #duration: number
+  readonly #checksPerLease: number
   readonly #stagger: number
   #refusals = 0
   #checksWithoutRunners = 0
 
-  /**
-   * @param duration the number of checks in the duration of a lease
-   * @param stagger a small random number of checks, for the wait in `mayEnter`
-   */
-  constructor(self: string, duration: number, stagger = 0) {
+  constructor(self: string, { checksPerLease, stagger }: Options) {
     this.#stagger = stagger
     this.#self = self
-    this.#duration = duration
+    this.#checksPerLease = checksPerLease
   }
 
   /**
@@ -49,7 +52,7 @@ export class Admission {
    * by now, so the missing runners are alive, and this process is cut off from them.
    */
   get isCutOff(): boolean {
-    return this.#refusals >= 2 * this.#duration
+    return this.#refusals >= 2 * this.#checksPerLease
   }
 
   /** Returns whether a runner may keep its lease. */
@@ -77,7 +80,7 @@ export class Admission {
     const isEmpty = runners.reached.length + runners.missing.length === 0
     if (isEmpty) {
       this.#checksWithoutRunners++
-      if (this.#checksWithoutRunners <= this.#duration + this.#stagger) return false
+      if (this.#checksWithoutRunners <= this.#checksPerLease + this.#stagger) return false
     }
     return this.#record(reachesMost(runners))
   }

@@ -15,7 +15,7 @@ import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
 import { RunnerInfo } from "../../runnerInfo.ts"
 import * as RunnerAnnouncement from "../runnerAnnouncement.ts"
-import { Admission } from "./admission.ts"
+import { Admission, type Runners } from "./admission.ts"
 import * as CallChecks from "./callChecks.ts"
 
 /** The name prefix for leases on machine ids. */
@@ -33,20 +33,36 @@ const maxStagger = 10
 /** Time between two checks while this runner reaches all others, in milliseconds. */
 const idleInterval = 1000
 
+/**
+ * - `WithoutLease` becomes `Unconfirmed` when the process is admitted, and acquires the lease.
+ * - `Unconfirmed` becomes `Runner` when the process has found no conflict, and has announced itself.
+ * - Both return to `WithoutLease` when the lease expires, or the process releases it.
+ */
+type Phase = "WithoutLease" | "Unconfirmed" | "Runner"
+
 export const make = Effect.gen(function*() {
   const lease = yield* Lease
   const membership = yield* Membership
   const info = yield* RunnerInfo
   const { id: self } = yield* membership.self
   const leaseLoop = yield* FiberHandle.make()
-  const isHeld = Latch.makeUnsafe()
+  const isRunner = Latch.makeUnsafe()
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
   const announcement = yield* RunnerAnnouncement.make("Leases")
   const label = () => `${announcement.label}:${machineId}`
   const names = () => [name(), label()]
-  const admission = new Admission(self, Math.ceil(lease.duration / interval), machineId % maxStagger)
-  const callable = yield* CallChecks.make(self)
+  const admission = new Admission(self, {
+    checksPerLease: Math.ceil(lease.duration / interval),
+    stagger: machineId % maxStagger
+  })
+  const filterCallable = yield* CallChecks.make(self)
+
+  /** Computes the phase each time, because a lease can expire at any moment. */
+  const phase = (): Phase => {
+    if (!lease.holds(name())) return "WithoutLease"
+    return isRunner.isOpen() ? "Runner" : "Unconfirmed"
+  }
 
   const warn = (missing: string) =>
     Effect.logWarning(
@@ -86,52 +102,72 @@ export const make = Effect.gen(function*() {
     Effect.forkScoped
   )
 
+  /** Splits the other holders of machine ids by whether this process reaches them. */
+  const splitRunners = (holders: ReadonlyMap<string, string>, aliveIds: ReadonlySet<string>): Runners => {
+    const others = [...new Set(holders.values())].filter((holder) => holder !== self)
+    const reached = filterCallable(others.filter((id) => aliveIds.has(id)))
+    return { reached, missing: others.filter((id) => !reached.includes(id)) }
+  }
+
+  const acquireIfAdmitted = Effect.fnUntraced(function*(
+    holders: ReadonlyMap<string, string>,
+    runners: Runners,
+    formerRunners: number
+  ) {
+    const conflict = yield* reportAnyConflict(yield* readLabels)
+    if (conflict !== undefined) return
+    const isAdmitted = admission.mayEnter(runners, formerRunners)
+    if (!isAdmitted) return
+    if (!holders.has(name())) yield* lease.acquire(names())
+    if (phase() === "WithoutLease") machineId = yield* randomId
+  })
+
   /**
-   * Acquires the leases if this process may become a runner, and releases them if it may not remain one. Returns
-   * whether this process reaches all runners.
+   * Acquires the leases if this process may become a runner, and releases them if it may not remain one.
    */
   const acquireOrResign = Effect.gen(function*() {
     const holders = yield* readHolders
     const alive = (yield* membership.members).filter(({ status }) => status === "Alive")
-    const aliveIds = new Set(alive.map(({ id }) => id))
-    const others = [...new Set(holders.values())].filter((holder) => holder !== self)
-    const reached = callable(others.filter((id) => aliveIds.has(id)))
-    const runners = { reached, missing: others.filter((id) => !reached.includes(id)) }
+    const runners = splitRunners(holders, new Set(alive.map(({ id }) => id)))
     const wasCutOff = admission.isCutOff
-    if (lease.holds(name())) {
-      if (!admission.mayStay(runners) || (yield* announcement.mustResign)) yield* lease.release(names())
-    } else if (
-      (yield* reportAnyConflict(yield* readLabels)) === undefined &&
-      admission.mayEnter(runners, alive.filter((member) => info.of(member)._tag === "Some").length)
-    ) {
-      if (!holders.has(name())) yield* lease.acquire(names())
-      if (!lease.holds(name())) machineId = yield* randomId
+    if (phase() === "WithoutLease") {
+      const formerRunners = alive.filter((member) => info.of(member)._tag === "Some").length
+      yield* acquireIfAdmitted(holders, runners, formerRunners)
+    } else {
+      const mayStay = admission.mayStay(runners)
+      const mustResign = !mayStay || (yield* announcement.mustResign)
+      if (mustResign) yield* lease.release(names())
     }
     if (admission.isCutOff && !wasCutOff) yield* warn(runners.missing[0]!)
-    return runners.missing.length === 0
+    return { reachesAll: runners.missing.length === 0 }
   })
 
-  const withdraw = Effect.suspend(() =>
-    isHeld.closeUnsafe() ? Effect.ignore(announcement.announceStopping) : Effect.void
-  )
+  const stopBeingRunner = Effect.suspend(() => {
+    const wasRunner = isRunner.closeUnsafe()
+    return wasRunner ? Effect.ignore(announcement.announceStopping) : Effect.void
+  })
+
+  const becomeRunner = (runner: Runner) =>
+    Effect.uninterruptible(Effect.andThen(announcement.announce(runner), isRunner.open)).pipe(
+      Effect.tapError(({ message }) => Effect.logError(`could not announce this runner: ${message}`)),
+      Effect.catch(() => Effect.sleep("1 minute"))
+    )
 
   const maintainLease = Effect.fnUntraced(function*(runner: Runner) {
     yield* mayBeLost.close
-    if (!lease.holds(name())) yield* withdraw
-    const reachesAll = yield* Effect.orElseSucceed(acquireOrResign, () => false)
-    if (lease.holds(name()) && !isHeld.isOpen() && (yield* Effect.orElseSucceed(confirm, () => false))) {
-      yield* Effect.uninterruptible(Effect.andThen(announcement.announce(runner), isHeld.open)).pipe(
-        Effect.tapError(({ message }) => Effect.logError(`could not announce this runner: ${message}`)),
-        Effect.catch(() => Effect.sleep("1 minute"))
-      )
+    if (phase() === "WithoutLease") yield* stopBeingRunner
+    const { reachesAll } = yield* Effect.orElseSucceed(acquireOrResign, () => ({ reachesAll: false }))
+    if (phase() === "Unconfirmed") {
+      const isConfirmed = yield* Effect.orElseSucceed(confirm, () => false)
+      if (isConfirmed) yield* becomeRunner(runner)
     }
-    const isIdle = reachesAll && lease.holds(name()) && isHeld.isOpen()
+    const isIdle = reachesAll && phase() === "Runner"
     yield* isIdle ? Effect.timeoutOption(mayBeLost.await, idleInterval) : Effect.sleep(interval)
   })
 
   return {
     /** Open while this process is a runner. */
-    isHeld,
+    isRunner,
     /** Returns the machine id. It changes if the lease on the id cannot be acquired, as when another runner has it. */
     machineId: () => machineId,
     /** Returns the leases that the runner must extend. */
@@ -144,7 +180,7 @@ export const make = Effect.gen(function*() {
       ),
     stop: Effect.gen(function*() {
       yield* FiberHandle.clear(leaseLoop)
-      yield* withdraw
+      yield* stopBeingRunner
       yield* Effect.ignore(lease.release(names()))
     })
   }
