@@ -17,14 +17,25 @@ export class Unhealthy extends ReplicatedMap.Service<Unhealthy>()("@effect-gossi
   waitForSync: false
 }) {}
 
-export const make = Effect.map(Unhealthy, (unhealthy) => {
+export interface HealthResults {
+  /** Returns a function that tells whether a runner is healthy. */
+  readonly read: Effect.Effect<(address: RunnerAddress) => boolean, PersistenceError>
+  readonly set: (address: RunnerAddress, isHealthy: boolean) => Effect.Effect<void, PersistenceError>
+}
+
+/** The results for a cluster that runs no health check, and so needs no map. */
+export const allHealthy: HealthResults = { read: Effect.succeed(() => true), set: () => Effect.void }
+
+export const make = Effect.map(Unhealthy, (unhealthy): HealthResults => {
   const readMarks = Effect.map(unhealthy.entries, (entries) => {
     const marked = entries.filter(ReplicatedMap.isReadable)
     return (address: RunnerAddress) => !marked.some(([key]) => key === String(address))
   })
   // A shortcut for an empty map, which is the usual case. Effect Cluster reads the map ten times per second.
-  const allHealthy = Effect.succeed((_: RunnerAddress) => true)
-  const read = PersistenceError.refail(Effect.flatMap(unhealthy.size, (size) => size === 0 ? allHealthy : readMarks))
+  const read = PersistenceError.refail(Effect.gen(function*() {
+    const size = yield* unhealthy.size
+    return size === 0 ? yield* allHealthy.read : yield* readMarks
+  }))
   const set = Effect.fnUntraced(function*(address: RunnerAddress, isHealthy: boolean) {
     // Skip a write that changes nothing. Each runner calls this function when it starts, and its start must not depend
     // on writing the map to the disk.
