@@ -12,36 +12,61 @@ const gracePeriod = 4000
 /** A failed operation no longer counts as failing if it is not tried again within this many milliseconds. */
 const failureRetention = 10_000
 
+/** Tracks for how long one operation of the store has failed or hung. Times are those of the monotonic clock. */
+class OperationHealth {
+  #running = 0
+  #failedAt: number | undefined
+  /** The start of the first attempt since the last success. */
+  #tryingSince: number | undefined
+
+  onStart(now: number): void {
+    if (this.#tryingSince === undefined || this.#lastTriedAt(now) === undefined) this.#tryingSince = now
+    this.#running++
+  }
+
+  onEnd(exit: Exit.Exit<unknown, unknown>, now: number): void {
+    this.#running--
+    if (Exit.isSuccess(exit)) this.#tryingSince = undefined
+    else this.#failedAt = now
+  }
+
+  isFailing(now: number): boolean {
+    const lastTriedAt = this.#lastTriedAt(now)
+    if (lastTriedAt === undefined || this.#tryingSince === undefined) return false
+    return lastTriedAt - this.#tryingSince >= gracePeriod
+  }
+
+  /** Returns `now` while an attempt runs, and otherwise the time of the last failure, if that is recent. */
+  #lastTriedAt(now: number): number | undefined {
+    if (this.#running > 0) return now
+    const hasFailedRecently = this.#failedAt !== undefined && now - this.#failedAt < failureRetention
+    return hasFailedRecently ? this.#failedAt : undefined
+  }
+}
+
 export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
   const clock = yield* Clock
   const node = yield* CurrentRunner
-  const checks: Array<() => boolean> = []
+  const operations: Array<OperationHealth> = []
 
   /**
    * Wraps one operation, and tracks its failures. Each operation is tracked separately, because a database with a full
    * disk, or a read-only standby server, still answers reads while writes fail.
    */
   const watch = <Args extends ReadonlyArray<unknown>, A, E>(operation: (...args: Args) => Effect.Effect<A, E>) => {
-    let running = 0
-    let failedAt = -Infinity
-    /** The start of the first attempt since the last success. */
-    let since = Infinity
-    const isInUse = () => running > 0 || monotonicMillis(clock) - failedAt < failureRetention
-    checks.push(() => isInUse() && (running > 0 ? monotonicMillis(clock) : failedAt) - since >= gracePeriod)
-    const end = (exit: Exit.Exit<A, E>) => {
-      running--
-      if (Exit.isSuccess(exit)) since = Infinity
-      else failedAt = monotonicMillis(clock)
-    }
+    const health = new OperationHealth()
+    operations.push(health)
     return (...args: Args) =>
       Effect.suspend(() => {
-        since = Math.min(isInUse() ? since : Infinity, monotonicMillis(clock))
-        running++
-        return Effect.onExit(operation(...args), (exit) => Effect.sync(() => end(exit)))
+        health.onStart(monotonicMillis(clock))
+        return Effect.onExit(
+          operation(...args),
+          (exit) => Effect.sync(() => health.onEnd(exit, monotonicMillis(clock)))
+        )
       })
   }
 
-  const isFailing = () => checks.some((check) => check())
+  const isFailing = () => operations.some((health) => health.isFailing(monotonicMillis(clock)))
   if (node !== undefined) {
     const problem = {
       nodes: [node.id],

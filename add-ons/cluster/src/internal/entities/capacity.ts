@@ -36,7 +36,8 @@ export const makeEntityLimit = Effect.fnUntraced(function*(
 ) {
   const clock = yield* Clock
   const limit = maxResidentEntities === "unbounded" ? Infinity : maxResidentEntities
-  let reachedAt = -Infinity
+  let reachedAt: number | undefined
+  const wasReachedRecently = () => reachedAt !== undefined && monotonicMillis(clock) - reachedAt < problemTime
   const problem = {
     nodes: [id],
     about,
@@ -47,7 +48,7 @@ export const makeEntityLimit = Effect.fnUntraced(function*(
   }
   yield* status.addProblems(
     { kind: "TooManyEntities", severity: "Warning" },
-    () => monotonicMillis(clock) - reachedAt < problemTime ? [problem] : []
+    () => wasReachedRecently() ? [problem] : []
   )
   const onReached = () => {
     reachedAt = monotonicMillis(clock)
@@ -85,7 +86,9 @@ export class EntityCapacity
         place.holders++
         return Effect.sync(() => {
           place.holders--
-          if (place.holders === 0 && places.delete(key)) shouldRead.openUnsafe()
+          if (place.holders > 0) return
+          places.delete(key)
+          shouldRead.openUnsafe()
         })
       }
 

@@ -80,13 +80,13 @@ export const make = Effect.gen(function*() {
   const { interval, longStall } = yield* times
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
   /** The open `Uptime` request to each runner. All calls that were lost at the same runner share one request. */
-  const uptimeRequests = new Map<string, Fiber.Fiber<number>>()
+  const uptimeRequests = new Map<string, Fiber.Fiber<number | "NoAnswer">>()
 
   const askUpSince = (host: string) =>
     to(host).Uptime().pipe(
       Effect.retry(Schedule.spaced(interval)),
       Effect.timeout(longStall),
-      Effect.match({ onSuccess: (uptime) => monotonicMillis(clock) - uptime, onFailure: () => Infinity }),
+      Effect.match({ onSuccess: (uptime) => monotonicMillis(clock) - uptime, onFailure: () => "NoAnswer" as const }),
       Effect.ensuring(Effect.sync(() => uptimeRequests.delete(host))),
       Effect.withTracerEnabled(false)
     )
@@ -94,6 +94,6 @@ export const make = Effect.gen(function*() {
   return Effect.fnUntraced(function*(host: string, sentAt: number): Effect.fn.Return<DeathCheck> {
     const request = uptimeRequests.get(host) ?? (yield* Effect.forkIn(askUpSince(host), scope))
     uptimeRequests.set(host, request)
-    return { hasDied: Effect.map(Fiber.join(request), (upSince) => upSince > sentAt) }
+    return { hasDied: Effect.map(Fiber.join(request), (upSince) => upSince === "NoAnswer" || upSince > sentAt) }
   })
 })

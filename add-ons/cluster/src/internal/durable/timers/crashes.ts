@@ -44,6 +44,15 @@ export const make = (clock: Clock, hasShards: boolean) => {
   /** Lets the timers with `crashes` of 2 or more run one at a time. All entity types share it. */
   const alone = Semaphore.makeUnsafe(1)
 
+  /** Returns the milliseconds for which this runner has had a shard without an interruption. */
+  const timeAsOnlyOwner = (shard: string): number => {
+    const sinceInterrupt = monotonicMillis(clock) - interruptedAt
+    if (!hasShards) return sinceInterrupt
+    const at = acquiredAt.get(shard)
+    // A shard that `onShards` has not seen yet has only just arrived.
+    return at === undefined ? 0 : Math.min(sinceInterrupt, monotonicMillis(clock) - at)
+  }
+
   return {
     /** Records the shards that this runner has now. */
     onShards: (shards: ReadonlyArray<string>): void => {
@@ -67,17 +76,16 @@ export const make = (clock: Clock, hasShards: boolean) => {
      */
     suspectsOf: (shard: string, timers: ReadonlyArray<StoredTimer>): ReadonlyArray<StoredTimer> => {
       const now = clock.currentTimeMillisUnsafe()
-      const ownedFor = monotonicMillis(clock) -
-        Math.max(interruptedAt, hasShards ? acquiredAt.get(shard) ?? Infinity : -Infinity)
+      const ownedFor = timeAsOnlyOwner(shard)
       // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future, a
       // former owner with a clock that is ahead has created the timer. That owner may also have started it, so the
       // timer is a suspect too.
-      return timers.filter(({ at, isOutbox }) => at < now - Math.max(ownedFor, 0) || (isOutbox && at > now))
+      return timers.filter(({ at, isOutbox }) => at < now - ownedFor || (isOutbox && at > now))
     },
 
     /**
      * Runs an attempt of a timer, and limits how many other timers with crashes run beside it. `crashes` is the number
-     * of marked attempts in a row that the timer has not finished.
+     * of attempts in a row that the timer has not finished.
      *
      * - 0: There is no limit.
      * - 1: The timers of one type run in groups of up to `groupSize`.

@@ -32,9 +32,10 @@ interface Grant {
   readonly shard: ShardId
   /**
    * The expiry time on the monotonic clock, in milliseconds. An expired grant is never extended, because the runner may
-   * already have refused calls for the shard.
+   * already have refused calls for the shard. A grant is `Ended` if the runner has given it up, or a check has not
+   * confirmed it.
    */
-  expiresAt: number
+  expiresAt: number | "Ended"
   /**
    * Whether `acquire` has returned the grant to Effect Cluster. This is false if the storage has answered only after
    * the timeout of `acquire`. The next call of `acquire` can then return the grant.
@@ -48,8 +49,13 @@ interface Grant {
  */
 const deliveryTimeout = "2 seconds"
 
+/** The result of the last check. After a success, the storage counts as available until the given time. */
+type LastCheck = { readonly _tag: "None" } | { readonly _tag: "Succeeded"; readonly availableUntil: number } | {
+  readonly _tag: "Failed"
+}
+
 const expire = (grants: Iterable<Grant>) => {
-  for (const grant of grants) grant.expiresAt = -Infinity
+  for (const grant of grants) grant.expiresAt = "Ended"
 }
 
 export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"], times: Times) {
@@ -65,10 +71,14 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
    * their locks.
    */
   let own: RunnerAddress | undefined
-  /** Until this time, the storage counts as available. */
-  let availableUntil = Infinity
+  let lastCheck: LastCheck = { _tag: "None" }
+  const isAvailable = () =>
+    lastCheck._tag === "None" || (lastCheck._tag === "Succeeded" && now() < lastCheck.availableUntil)
 
-  const holds = (shard: ShardId) => now() < (grants.get(String(shard))?.expiresAt ?? -Infinity)
+  const holds = (shard: ShardId) => {
+    const grant = grants.get(String(shard))
+    return grant !== undefined && grant.expiresAt !== "Ended" && now() < grant.expiresAt
+  }
   const grantsOf = (shards: ReadonlyArray<ShardId>) => shards.flatMap((shard) => grants.get(String(shard)) ?? [])
 
   /** Extends the grants that the storage confirms, and ends the others. */
@@ -79,16 +89,17 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       Effect.timeout(expiration),
       Effect.onError(() =>
         Effect.sync(() => {
-          availableUntil = -Infinity
+          lastCheck = { _tag: "Failed" }
           expire(asked)
         })
       )
     )
-    availableUntil = until
+    lastCheck = { _tag: "Succeeded", availableUntil: until }
     const kept = new Set(confirmed.map(String))
     for (const grant of asked) {
+      if (grant.expiresAt === "Ended") continue
       const isKept = kept.has(String(grant.shard)) && now() < grant.expiresAt
-      grant.expiresAt = isKept ? Math.max(grant.expiresAt, until) : -Infinity
+      grant.expiresAt = isKept ? Math.max(grant.expiresAt, until) : "Ended"
     }
   })
 
@@ -98,7 +109,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
    * Effect Cluster releases its lost locks only after a check has succeeded.
    */
   const grantsToCheck = () => {
-    const hasCheckFailed = availableUntil === -Infinity
+    const hasCheckFailed = lastCheck._tag === "Failed"
     return [...grants.values()].filter(({ shard }) => !hasCheckFailed || holds(shard))
   }
 
@@ -167,7 +178,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
         yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
       }
       const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
-      const isConfirmed = asked.length === 0 ? now() < availableUntil : !hasLostOne
+      const isConfirmed = asked.length === 0 ? isAvailable() : !hasLostOne
       if (isConfirmed) return asked.filter(holds)
       // Give up all locks and fail, because Effect Cluster then stops all entities immediately. Omitting a lost shard
       // from the result would not be safe: Effect Cluster would let its entities finish their calls for up to

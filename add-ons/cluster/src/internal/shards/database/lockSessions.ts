@@ -130,12 +130,13 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
     }))
 
   let latest = yield* start(sql.reserve)
-  let triedAt = -Infinity
+  let triedAt: number | undefined
   const opening = yield* Semaphore.make(1)
 
   const replace = Effect.gen(function*() {
     if (!latest.hasFailed()) return latest
-    yield* Effect.sleep(triedAt + reopenPause - now())
+    const restOfPause = triedAt === undefined ? 0 : triedAt + reopenPause - now()
+    yield* Effect.sleep(restOfPause)
     triedAt = now()
     latest = yield* start(Effect.timeout(Effect.tap(sql.reserve, refuseIfShared), times.sessionTimeout))
     return latest

@@ -16,7 +16,7 @@
  *
  * ```text
  * shard_id           address
- * advisory:1000017   1767225600.123456 8000 1767225600.123456/4242
+ * advisory:1000017   1767225600.123456 9000 1767225600.123456/4242
  * ```
  */
 import type { LockSession } from "./lockSession.ts"
