@@ -52,6 +52,19 @@ export const make = (now: () => number): Operations => {
     return true
   }
 
+  const events = ({ after, key, limit, maxLength = Infinity }: Parameters<Operations["events"]>[0]) => {
+    const all = Array.from(rows.get(key)?.events ?? [], ([position, value]) => ({ position, value }))
+    const later = all.filter(({ position }) => position > after).sort((a, b) => a.position - b.position)
+    const page = []
+    let length = 0
+    for (const event of later) {
+      if (page.length >= limit || length >= maxLength) break
+      page.push(event)
+      length += event.value.length
+    }
+    return page
+  }
+
   const due = ({ after, except, limit, shards, types, until }: DueQuery) =>
     [...timers.values()]
       .filter((row) => row.wake <= until && (after === undefined || byWake(row, after) > 0))
@@ -61,12 +74,13 @@ export const make = (now: () => number): Operations => {
       .slice(0, limit)
       .map(({ key, wake }) => ({ key, wake }))
 
-  const list = ({ after = "", limit, type }: ListQuery) => {
+  const list = ({ after, limit, type }: ListQuery) => {
     const page = []
     sorted ??= [...rows.keys()].toSorted()
     for (const key of sorted) {
       if (page.length === limit) break
-      const row = key > after ? rows.get(key) : undefined
+      if (after !== undefined && key <= after) continue
+      const row = rows.get(key)
       if (row?.type === type && !row.isEmpty) page.push({ key, value: row.value! })
     }
     return page
@@ -95,20 +109,7 @@ export const make = (now: () => number): Operations => {
           return receipt === undefined || receipt.expires <= now() ? [] : [{ key, id, value: receipt.value }]
         })
       ),
-    events: ({ after, key, limit, maxLength = Infinity }) =>
-      Effect.sync(() => {
-        let length = 0
-        return [...rows.get(key)?.events ?? []]
-          .filter(([position]) => position > after)
-          .sort(([a], [b]) => a - b)
-          .slice(0, limit)
-          .filter(([, value]) => {
-            const startsWithinLimit = length < maxLength
-            length += value.length
-            return startsWithinLimit
-          })
-          .map(([position, value]) => ({ position, value }))
-      }),
+    events: (query) => Effect.sync(() => events(query)),
     due: (query) => Effect.sync(() => due(query)),
     list: (query) => Effect.sync(() => list(query)),
     collect: (limit) => Effect.sync(() => collect(limit)),

@@ -7,9 +7,7 @@ import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type { Page } from "../../messages/protocol.ts"
-
-/** The cursor before the first event of any history. */
-export const startCursor = "0"
+import { startCursor } from "./history.ts"
 
 /** The limits of the cache, in events and in characters. The newest page is cached even if it exceeds them. */
 const maxCached = 1024

@@ -17,8 +17,10 @@ const maxEvents = 256
 /** A page (one batch of events for a follower) takes no further event once it has this many characters. */
 const maxLength = 128 * 1024
 
-/** Returns the cursor of a position. The cursor "0" needs no epoch, because it stands for no event. */
-const cursorOf = ({ epoch }: History, position: number): string => position === 0 ? "0" : `${epoch}-${position}`
+/** The cursor before the first event of any history. It needs no epoch, because it stands for no event. */
+export const startCursor = "0"
+
+const cursorOf = ({ epoch }: History, position: number): string => position === 0 ? startCursor : `${epoch}-${position}`
 
 /** Returns the number in a cursor, such as 17 for `<epoch>-17`. It does not check the cursor. */
 export const positionIn = (cursor: string): number => Number(cursor.slice(cursor.lastIndexOf("-") + 1))
@@ -59,6 +61,10 @@ export const canStartAfter = <S, T, E>(activation: DurableActivation<S, T, E>, c
   return position !== undefined && position + 1 >= history.deleted
 }
 
+/**
+ * Returns the page after a cursor, or `null` if the history does not continue there. The cursor `null` asks for the
+ * oldest events that a new follower may see.
+ */
 export const read = Effect.fnUntraced(
   function*<S, T, E>(activation: DurableActivation<S, T, E>, cursor: string | null) {
     const { host: { definition, store }, key } = activation

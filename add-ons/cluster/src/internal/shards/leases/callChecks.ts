@@ -48,8 +48,9 @@ export const make = Effect.fnUntraced(function*(self: string) {
   // needs connections only to its two neighbours in this order. After a failure, check all runners.
   const round = Effect.suspend(() => {
     const sorted = runners.toSorted()
-    const neighbour = [...sorted.filter((name) => name > self), ...sorted].slice(0, 1)
-    return Effect.forEach(failed.size === 0 ? neighbour : sorted, check, { concurrency: 64 })
+    const neighbour = sorted.find((name) => name > self) ?? sorted[0]
+    const targets = failed.size === 0 ? sorted.filter((name) => name === neighbour) : sorted
+    return Effect.forEach(targets, check, { concurrency: 64 })
   })
   yield* Effect.forkScoped(Effect.forever(Effect.delay(round, interval)))
 
