@@ -66,7 +66,7 @@ export const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefine
 
 /** The calls of this process that have not ended, by the value of their `idHeader`. */
 export class Attempts extends Context.Service<Attempts, Map<string, OpenCall>>()(
-  "@effect-gossip/cluster/internal/runner/attempts/Attempts"
+  "@effect-gossip/cluster/internal/runner/attempts"
 ) {
   static readonly layer = Layer.sync(Attempts, () => new Map())
 }
