@@ -49,7 +49,7 @@ interface OpenCall {
 const maxDeaths = 2
 
 /**
- * Asks the runner of the last attempt whether it has died, and adds this check to `call.deathChecks`. Run this effect when
+ * Asks the runner of the last attempt whether it has died, and adds this check to `call.deathChecks`. Run it when
  * an attempt has lost its connection, or its runner has lost the shard's lock.
  *
  * The first check does not delay the next attempt. The second one (`maxDeaths`) could make the entity refuse the call.

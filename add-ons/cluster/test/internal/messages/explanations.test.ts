@@ -43,12 +43,13 @@ const Counter = Entity.make("Counter", [Rpc.make("Add", { payload: { step: Schem
 const Counters = DurableEntity.make(Counter, { state: Schema.Int, initial: 0 })
   .toLayer(() => ({ Add: () => Effect.void }))
 
-/** The node n0 is the only runner, and n1 calls it. */
+/** The node n0 hosts the only shard, and n1 calls it. */
 const setUp = (lines: Array<string> = []) => ({
   nodes: 2,
   minimumLogLevel: "Warn" as const,
   layer: ({ name }: { readonly name: string }) => {
-    const options = { clientOnly: name === "n1", persistMessages: true, shardingConfig: { shardsPerGroup: 1 } }
+    const assignedShardGroups = name === "n0" ? ["default"] : []
+    const options = { persistMessages: true, shardingConfig: { shardsPerGroup: 1, assignedShardGroups } }
     const entities = name === "n0" ? Layer.merge(Accounts, Counters) : Layer.empty
     const logger = Logger.layer([Logger.map(Logger.formatSimple, (line) => lines.push(line))])
     return Layer.provideMerge(ClusterTest.layer(entities, options), logger)
