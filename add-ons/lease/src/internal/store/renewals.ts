@@ -4,9 +4,9 @@
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import { type LeaseError, type LeaseStoreFailed } from "../../errors.ts"
+import type { LeaseError, LeaseStoreFailed } from "../../errors.ts"
 import type { LeaseStore } from "../../LeaseStore.ts"
-import { type Moment, type SessionLeases } from "./sessionLeases.ts"
+import type { Moment, SessionLeases } from "./sessionLeases.ts"
 import { withDeadline } from "./storeDeadline.ts"
 import * as StoreSession from "./storeSession.ts"
 import { timesOf } from "./times.ts"

@@ -7,8 +7,8 @@
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type { ScheduledJob } from "../cron/scheduledJobs.ts"
-import { type LeaseTable } from "./leaseTable.ts"
-import { type SessionLeases } from "./sessionLeases.ts"
+import type { LeaseTable } from "./leaseTable.ts"
+import type { SessionLeases } from "./sessionLeases.ts"
 
 /** How a round has ended. `Failed` means that the store has failed, or that the client has closed. */
 export type RoundResult =

@@ -4,7 +4,7 @@ import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as MutableList from "effect/MutableList"
 import { GossipError } from "../../GossipError.ts"
-import { type Bridge } from "../bridge.ts"
+import type { Bridge } from "../bridge.ts"
 import { toError } from "../errors.ts"
 
 /** A call of `publish` that has not started yet. */
