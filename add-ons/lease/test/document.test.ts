@@ -3,8 +3,8 @@ import { Lease, LeaseStore } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { run } from "../../../packages/core/test/membership/cluster/deploys.ts"
 import { document } from "../../../packages/core/test/observability/observing.ts"
+import { run } from "../../../packages/core/test/support/deploys.ts"
 
 const leaseNames = ({ sections }: Status.Document) =>
   (sections["@effect-gossip/lease/leases"] as Array<{ name: string }>).map(({ name }) => name)

@@ -10,7 +10,7 @@ import {
   type Options,
   runningClusterSuite
 } from "../../../packages/core/test/lifecycle/runningClusterSuite.ts"
-import { deploySearch } from "../../../packages/core/test/replication/deploySearch.ts"
+import { deploySearch } from "../../../packages/core/test/replication/firstSync/deploySearch.ts"
 import { scaled } from "../../../packages/core/test/support/scale.ts"
 
 const ThroughStore = Layer.provide(StoreDiscovery.layer, LeaseTest.layerStore)

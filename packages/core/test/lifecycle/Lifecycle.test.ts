@@ -2,7 +2,7 @@ import { Discovery, Lifecycle, Membership, Readiness } from "@effect-gossip/core
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
-import { isReady, run } from "../membership/cluster/deploys.ts"
+import { isReady, run } from "../support/deploys.ts"
 
 /** A handoff whose data only the given member can take. `given` gets the name of each receiver. */
 const layerHandoff = (taker: string, given: Array<string>) =>

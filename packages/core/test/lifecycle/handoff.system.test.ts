@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { Carts, fill, run, size } from "../membership/cluster/deploys.ts"
+import { Carts, fill, run, size } from "../support/deploys.ts"
 
 const layer = Carts.layer
 

@@ -2,7 +2,7 @@ import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Topic } fr
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Duration, Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
-import { Carts, fill, protocols, run, schemas, size } from "../membership/cluster/deploys.ts"
+import { Carts, fill, protocols, run, schemas, size } from "../support/deploys.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
 

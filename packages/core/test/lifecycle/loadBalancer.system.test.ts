@@ -3,7 +3,7 @@ import { type Address, type Gossip, Readiness, ReplicatedMap, Transport } from "
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { keyOf } from "../membership/cluster/deploys.ts"
+import { keyOf } from "../support/deploys.ts"
 
 class Stock extends ReplicatedMap.Service<Stock>()("Stock", { key: Schema.String, value: Schema.Int }) {}
 

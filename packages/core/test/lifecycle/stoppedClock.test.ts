@@ -3,7 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Logger, Scope } from "effect"
 import { KeyValueStore } from "effect/persistence"
 import { TestClock } from "effect/testing"
-import { Carts, fill, keyOf, protocols, schemas, size } from "../membership/cluster/deploys.ts"
+import { Carts, fill, keyOf, protocols, schemas, size } from "../support/deploys.ts"
 
 class Online extends Presence.Service<Online>()("test/Online", schemas) {}
 

@@ -2,7 +2,7 @@ import { Address, Gossip, Lifecycle, MemoryTransport, Readiness } from "@effect-
 import { VirtualTime } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Deferred, Effect, Fiber, Layer, ManagedRuntime } from "effect"
-import { Carts, fill, isReady, keyOf, missing, protocols, run, size } from "../membership/cluster/deploys.ts"
+import { Carts, fill, isReady, keyOf, missing, protocols, run, size } from "../support/deploys.ts"
 
 type Setup = Pick<Gossip.Options, "keys" | "cluster"> & { readonly membership?: keyof typeof protocols }
 

@@ -3,7 +3,7 @@ import { Topic } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { Carts, keyOf, run } from "../membership/cluster/deploys.ts"
+import { Carts, keyOf, run } from "../support/deploys.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
 

@@ -2,7 +2,7 @@ import { Presence } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { isReady, protocols, run, schemas } from "../membership/cluster/deploys.ts"
+import { isReady, protocols, run, schemas } from "../support/deploys.ts"
 
 class Players extends Presence.Service<Players>()("test/Players", schemas) {}
 

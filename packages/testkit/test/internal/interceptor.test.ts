@@ -11,7 +11,7 @@ import { echo, roundTrip } from "../../src/internal/transportSuite/ends.ts"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
 import * as Simulation from "../../src/Simulation.ts"
 import * as VirtualTime from "../../src/VirtualTime.ts"
-import { addressOf } from "../SimulatedNetwork/fixture.ts"
+import { addressOf } from "./network/fixture.ts"
 
 /** Returns the bytes that a peer receives when an intercepted transport writes `bytes` to a connection. */
 const received = (bytes: ReadonlyArray<number>, rewrite: Interceptor.Rewrite) =>

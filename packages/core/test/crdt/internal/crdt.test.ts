@@ -3,7 +3,7 @@ import * as Schema from "effect/Schema"
 import { statesOf } from "../../../src/crdt/states.ts"
 import type { CollectionKind } from "../../../src/replication/internal/model.ts"
 import { Cluster, type ClusterOptions, type Node } from "../../replication/internal/cluster.ts"
-import { ORSet, PNCounter } from "../../replication/throwing.ts"
+import { ORSet, PNCounter } from "../throwing.ts"
 
 type State = typeof PNCounter.empty
 

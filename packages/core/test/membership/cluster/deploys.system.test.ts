@@ -2,7 +2,7 @@ import { Crdt, Presence, ReplicatedCrdt, Topic } from "@effect-gossip/core"
 import { Operation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { Carts, fill, keyOf, protocols, run, schemas, size } from "./deploys.ts"
+import { Carts, fill, keyOf, protocols, run, schemas, size } from "../../support/deploys.ts"
 
 class Starts extends ReplicatedCrdt.Service<Starts>()("test/Starts", { crdt: Crdt.PNCounter }) {}
 class Online extends Presence.Service<Online>()("test/Online", schemas) {}

@@ -3,7 +3,7 @@ import type { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, type Scope } from "effect"
 import { diagnose, document, summarize } from "../../observability/observing.ts"
-import { protocols, run } from "./deploys.ts"
+import { protocols, run } from "../../support/deploys.ts"
 
 /** Returns the nodes that have the problem. */
 const reporters = (sim: Simulation.Simulation) =>

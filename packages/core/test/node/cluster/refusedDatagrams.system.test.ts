@@ -6,7 +6,7 @@ import { Status, Topic, Transport } from "@effect-gossip/core"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
-import { protocols } from "../../membership/cluster/deploys.ts"
+import { protocols } from "../../support/deploys.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
 

@@ -4,7 +4,7 @@ import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import * as Interceptor from "../../../../testkit/src/internal/interceptor.ts"
-import { Carts, fill, keyOf, protocols, run, schemas, size } from "../../membership/cluster/deploys.ts"
+import { Carts, fill, keyOf, protocols, run, schemas, size } from "../../support/deploys.ts"
 
 class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}
 class Players extends Presence.Service<Players>()("test/Players", schemas) {}

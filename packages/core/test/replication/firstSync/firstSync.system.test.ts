@@ -2,7 +2,7 @@ import { Swim } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { Carts, fill, isReady, run, size } from "../../membership/cluster/deploys.ts"
+import { Carts, fill, isReady, run, size } from "../../support/deploys.ts"
 
 const layer = Carts.layer
 const link = { bandwidth: 1_000_000 }

@@ -4,17 +4,7 @@ import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"
 import * as Interceptor from "../../../../testkit/src/internal/interceptor.ts"
-import {
-  Carts,
-  fill,
-  isReady,
-  keyOf,
-  missing,
-  protocols,
-  run,
-  schemas,
-  size
-} from "../../membership/cluster/deploys.ts"
+import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../../support/deploys.ts"
 import { breakProtocol } from "../breaking.ts"
 
 class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}

@@ -1,8 +1,8 @@
 import type { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
-import { Carts, fill, protocols, run, size } from "../../membership/cluster/deploys.ts"
 import { Players } from "../../presence/cluster/players.ts"
+import { Carts, fill, protocols, run, size } from "../../support/deploys.ts"
 
 /** The first letter of a name is the zone. */
 const gossip = ({ name }: { readonly name: string }) => ({ zone: name[0]!, seeds: ["a0"] })

@@ -2,7 +2,7 @@
 import { Fault } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
-import { Carts, fill, run, size } from "../../membership/cluster/deploys.ts"
+import { Carts, fill, run, size } from "../../support/deploys.ts"
 import { SimulatedDiscovery } from "../../support/simulatedDiscovery.ts"
 
 const openAndFill = Effect.flatMap(Layer.build(Carts.layer), (carts) => Effect.provide(fill(3), carts))

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
 import * as SimulatedNetwork from "../../../src/SimulatedNetwork.ts"
-import { addressOf, both } from "../../SimulatedNetwork/fixture.ts"
+import { addressOf, both } from "./fixture.ts"
 
 const service = Address.fromStringUnsafe("gossip.local:7000")
 

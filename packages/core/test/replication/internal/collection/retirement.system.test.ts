@@ -2,8 +2,8 @@ import { assert, it } from "@effect/vitest"
 import { statesOf } from "../../../../src/crdt/states.ts"
 import { atMillis, zero } from "../../../../src/replication/internal/clock/timestamp.ts"
 import { packBatch } from "../../../../src/replication/internal/collection/encoding.ts"
+import { GCounter } from "../../../crdt/throwing.ts"
 import { scaled } from "../../../support/scale.ts"
-import { GCounter } from "../../throwing.ts"
 import { Cluster } from "../cluster.ts"
 
 const processes = scaled(20_000, 100_000)

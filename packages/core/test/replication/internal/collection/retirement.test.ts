@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import { retiredBelow } from "../../../../src/crdt/causalContext.ts"
 import { statesOf } from "../../../../src/crdt/states.ts"
-import { GCounter, ORMap, ORSet } from "../../throwing.ts"
+import { GCounter, ORMap, ORSet } from "../../../crdt/throwing.ts"
 import { Cluster, type ClusterOptions, type Node } from "../cluster.ts"
 import { crash, replace, type Replacement, separate } from "../deploys.ts"
 

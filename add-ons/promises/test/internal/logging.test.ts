@@ -1,0 +1,43 @@
+import { PassThrough } from "node:stream"
+import { expect, it } from "vitest"
+import winston from "winston"
+import { threeNodes } from "../support.ts"
+
+const fail = () => {
+  throw new Error("out of stock")
+}
+
+it("passes the message and the exception to a logger of winston", async () => {
+  const stream = new PassThrough()
+  const logger = winston.createLogger({ level: "error", transports: new winston.transports.Stream({ stream }) })
+  const { a, cluster } = await threeNodes({ logger: logger.child({ part: "gossip" }), allowDefects: true })
+  a.channel("orders").subscribe(fail)
+
+  await a.channel("orders").publish(1)
+
+  expect(JSON.parse(await cluster.until(() => stream.read()))).toEqual({
+    level: "error",
+    part: "gossip",
+    message: expect.stringContaining("channel orders"),
+    err: expect.stringContaining("out of stock")
+  })
+})
+
+it("refuses a logger that lacks a method", async () => {
+  await expect(threeNodes({ logger: { info() {}, error() {} } as never })).rejects.toThrow("has no method warn")
+})
+
+it("logs 10 failures in a minute, and later says how many it has skipped", async () => {
+  const { a, cluster, lines } = await threeNodes({ allowDefects: true })
+  const orders = a.channel("orders")
+  orders.subscribe(fail)
+
+  await Promise.all(Array.from({ length: 100 }, (_, order) => orders.publish(order)))
+  await cluster.advance(61_000)
+  await orders.publish(100)
+  await cluster.advance(100)
+
+  const errors = lines.filter(({ level }) => level === "error")
+  expect(errors).toHaveLength(11)
+  expect(errors[10]!.fields).toMatchObject({ skippedLines: 90 })
+})

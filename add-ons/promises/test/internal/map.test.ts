@@ -1,0 +1,118 @@
+import type { MapChange } from "@effect-gossip/promises"
+import { describe, expect, it } from "vitest"
+import { z } from "zod"
+import { threeNodes } from "../support.ts"
+
+const maps = ["flags"]
+
+describe("a map", () => {
+  it.each([
+    ["no schema", undefined],
+    ["an asynchronous schema", z.number().refine(async () => true)]
+  ])("keeps the order of calls that nobody awaits, with %s", async (_, schema) => {
+    const { a } = await threeNodes({ maps })
+    const writer = a.map("flags", { schema })
+    const reader = a.map("flags")
+
+    writer.set("x", 1)
+    const first = reader.get("x")
+    writer.set("x", 2)
+    const entries = reader.entries()
+    writer.set("y", 3)
+    writer.set("x", 4)
+    const before = reader.has("x")
+    writer.delete("x")
+    const after = reader.has("x")
+
+    expect(await Promise.all([first, entries, reader.keys()])).toEqual([1, new Map([["x", 2]]), ["y"]])
+    expect(await Promise.all([before, after])).toEqual([true, false])
+  })
+
+  it("reads the earlier value after a write that fails", async () => {
+    const { a } = await threeNodes({ maps })
+    const flags = a.map("flags", { schema: z.number().refine(async (number) => number > 0) })
+
+    const results = await Promise.allSettled([flags.set("x", 1), flags.set("x", -1), flags.get("x")])
+
+    expect(results).toMatchObject([{ status: "fulfilled" }, { reason: { code: "InvalidPayload" } }, { value: 1 }])
+  })
+
+  it("shares writes and deletes with all nodes", async () => {
+    const { a, b, cluster } = await threeNodes({ maps })
+
+    await a.map("flags").set("on", true)
+    await a.map("flags").set("off", false)
+    await a.map("flags").set("gone", true)
+    await a.map("flags").delete("gone")
+    await cluster.advance(1000)
+
+    expect(await b.map("flags").get("off")).toBe(false)
+    expect(await b.map("flags").get("gone")).toBeUndefined()
+    expect(await b.map("flags").entries()).toEqual(new Map([["on", true], ["off", false]]))
+  })
+
+  it("has its content as soon as a new node has started", async () => {
+    const { a, cluster } = await threeNodes({ maps })
+    await a.map("flags").set("on", true)
+
+    const d = await cluster.start("d")
+
+    expect(await d.map("flags").keys()).toEqual(["on"])
+  })
+
+  it("tells a subscriber the present entries, the changes and the expiries", async () => {
+    const { a, b, cluster } = await threeNodes({ maps })
+    await b.map("flags").set("old", 1)
+    const changes: Array<MapChange<unknown>> = []
+    b.map("flags").subscribe((change) => changes.push(change))
+
+    await a.map("flags").set("new", 2, { timeToLive: 2000 })
+    await cluster.advance(5000)
+
+    expect(changes).toEqual([
+      { kind: "Set", key: "old", value: 1 },
+      { kind: "Set", key: "new", value: 2 },
+      { kind: "Deleted", key: "new" }
+    ])
+  })
+
+  it("reports a value that the schema rejects as unreadable, and not as absent", async () => {
+    const { a, cluster } = await threeNodes({ maps })
+    const flags = a.map("flags", { schema: z.boolean() })
+    await a.map("flags").set("odd", "yes")
+    const changes: Array<MapChange<boolean>> = []
+    flags.subscribe((change) => changes.push(change))
+    await cluster.advance(100)
+
+    await expect(flags.get("odd")).rejects.toMatchObject({ code: "UnreadableEntry" })
+    await expect(flags.entries()).rejects.toMatchObject({ code: "UnreadableEntry" })
+    expect(changes).toMatchObject([{ kind: "Unreadable", key: "odd" }])
+  })
+
+  it("does not change when the application changes binary data that it has written or read", async () => {
+    const { a } = await threeNodes({ maps })
+    const blobs = a.map<Buffer>("flags")
+    const written = Buffer.of(1)
+    await blobs.set("blob", written)
+
+    written.fill(2)
+    const read = await blobs.get("blob")
+    read!.fill(3)
+
+    expect(await blobs.get("blob")).toEqual(Buffer.of(1))
+  })
+
+  it("refuses invalid and oversized values", async () => {
+    const { a } = await threeNodes({ maps })
+
+    await expect(a.map("flags", { schema: z.boolean() }).set("x", 1 as never)).rejects
+      .toMatchObject({ code: "InvalidPayload" })
+    await expect(a.map("flags").set("x", Buffer.alloc(300_000))).rejects.toMatchObject({ code: "EntryTooLarge" })
+  })
+
+  it("says how to declare a map that is unknown", async () => {
+    const { a } = await threeNodes()
+
+    expect(() => a.map("flags")).toThrow(`maps: ["flags"]`)
+  })
+})

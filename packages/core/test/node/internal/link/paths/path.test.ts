@@ -1,0 +1,391 @@
+/** Tests the states of one path. The test plays the peer, and acknowledges or loses each check. */
+import { assert, describe, it } from "vitest"
+import type { Address } from "../../../../../src/Address.ts"
+import { Timers } from "../../../../../src/internal/time/timers.ts"
+import { checkTime, Observation, validity } from "../../../../../src/node/internal/link/paths/check.ts"
+import {
+  checkPause,
+  connectionPause,
+  minSmallAcks,
+  Path,
+  safeSize,
+  smallerSize
+} from "../../../../../src/node/internal/link/paths/path.ts"
+import type { OnAck, Size } from "../../../../../src/node/internal/link/paths/probes.ts"
+import type { Diagnosis } from "../../../../../src/node/Status.ts"
+
+const peer = "10.0.0.2:7946" as Address
+const fullSize = 1400
+/** The limit of a path that has lost `fullSize`, and no other size. */
+const limit = smallerSize(fullSize)
+
+/** A path, and all that surrounds it. */
+class Fixture {
+  now = 0
+  hasDetour = false
+  isMember = true
+  /** What the path has told the search for missing peers. */
+  readonly missed: Array<"check" | "connection"> = []
+  readonly logs: Array<string> = []
+  diagnosis: Diagnosis | undefined
+  /** The probes that the path has sent. */
+  readonly probes: Array<{ readonly nonce: number; readonly size: Size }> = []
+  readonly lateAck = new Observation(this)
+  readonly path: Path
+  readonly #listeners: Array<OnAck> = []
+  readonly #timers = new Timers<() => void>()
+
+  constructor(isChannel = false) {
+    const now = () => this.now
+    this.path = new Path({
+      context: {
+        address: "10.0.0.1:7946" as Address,
+        get now() {
+          return now()
+        },
+        setTimer: (delay, action) => this.#timers.set(this.now + delay, action),
+        log: (_, text) => this.logs.push(text),
+        warn: (_, text, diagnosis) => {
+          this.logs.push(text)
+          this.diagnosis = diagnosis
+        }
+      },
+      maxDatagramSize: fullSize,
+      isChannel,
+      lateAck: this.lateAck,
+      recentWarning: new Observation(this),
+      nameOf: () => this.isMember ? "n1" : undefined,
+      probes: {
+        expect: (onAck) => this.#listeners.push(onAck) - 1,
+        send: (_, nonce, size) => this.probes.push({ nonce, size })
+      },
+      detours: {
+        onCheckAcknowledged: () => {
+          this.missed.length = 0
+        },
+        onUnreachable: (_, evidence) =>
+          this.missed.push(evidence?.hasConnectionFailed === true ? "connection" : "check"),
+        endDetour: () => {
+          const { hasDetour } = this
+          this.hasDetour = false
+          return hasDetour
+        }
+      }
+    }, peer)
+  }
+
+  /** The state, and the limit of the datagrams in that state. */
+  get state(): string {
+    return `${this.path.state._tag} ${this.path.limit}`
+  }
+
+  advance(millis: number): void {
+    const end = this.now + millis
+    while (this.#timers.next <= end) {
+      this.now = this.#timers.next
+      this.#timers.take(this.now)?.()
+    }
+    this.now = end
+  }
+
+  /** Acknowledges a probe. Default: the last one. */
+  ack({ nonce } = this.probes.at(-1)!): void {
+    this.#listeners[nonce]!(peer, peer)
+  }
+
+  /** Lets the running check fail. */
+  lose(): void {
+    this.advance(checkTime)
+  }
+
+  /** Returns the size of the first probe that an action makes the path send, if any. */
+  checkAfter(action: (fixture: Fixture) => void): Size | undefined {
+    const { length } = this.probes
+    action(this)
+    return this.probes[length]?.size
+  }
+}
+
+type Event = (fixture: Fixture) => void
+
+const inOrder = (...events: ReadonlyArray<Event>): Event => (fixture) => events.forEach((event) => event(fixture))
+
+const ack: Event = (fixture) => fixture.ack()
+const lose: Event = (fixture) => fixture.lose()
+const wait = (millis: number): Event => (fixture) => fixture.advance(millis)
+const doubt = (size: Size): Event => ({ path }) => path.doubt(size)
+const arrive = (size: Size): Event => ({ path }) => path.recordArrival(size)
+const sendWithProbe = (size: number): Event => ({ path }) => path.startCheckInDatagram(size)
+const message: Event = ({ path }) => path.onMessageReceived()
+const sendFrame: Event = ({ path }) => path.onFrameSentOverConnection()
+const frameOnOwnConnection: Event = ({ path }) => path.onFrameReceivedOverConnection(true)
+const frameOnPeersConnection: Event = ({ path }) => path.onFrameReceivedOverConnection(false)
+const connectionFails: Event = ({ path }) => path.onConnectionFailed()
+const detourBegins: Event = ({ path }) => path.onDetourStart()
+const useDetour: Event = (fixture) => {
+  fixture.hasDetour = true
+}
+const becomePatient: Event = ({ lateAck }) => lateAck.renew()
+
+/** Acknowledges the small probes of a thorough check of a large size, but none of its large probes. */
+const ackSmallProbes = (count: number): Event => (fixture) => {
+  const small = fixture.probes.findLast(({ size }) => size === "Smallest")
+  for (let done = 0; done < count; done++) fixture.ack(small)
+}
+
+// The events that lead to each state. In `searching`, the smallest size is being checked. In `limited`, the lost size is.
+const open = inOrder()
+const searching = inOrder(doubt(fullSize), ack, lose)
+const limited = inOrder(searching, ack, ack)
+const cut = inOrder(doubt("Smallest"), lose)
+const blocked = inOrder(cut, frameOnOwnConnection)
+const limitedAndIdle = inOrder(limited, lose, ack)
+const blockedAndIdle = inOrder(blocked, lose)
+
+/** Acknowledges the last probe of a large size. In a thorough check, a small probe follows each large one. */
+const ackLarge: Event = (fixture) => fixture.ack(fixture.probes.findLast(({ size }) => size !== "Smallest"))
+
+const after = (...events: ReadonlyArray<Event>): Fixture => {
+  const fixture = new Fixture()
+  inOrder(...events)(fixture)
+  return fixture
+}
+
+describe("the state of a path", () => {
+  it.each<[string, ReadonlyArray<Event>, string]>([
+    ["all datagrams are used at first", [open], "Open Infinity"],
+    ["a doubt that proves wrong changes nothing", [doubt(fullSize), ack, ack, wait(10_000)], "Open Infinity"],
+    ["only safe sizes are used after a large one is lost", [searching], `Searching ${safeSize}`],
+    ["the limit is the first size that arrives", [limited], `Limited ${limit}`],
+    ["the search goes on below a further lost size", [searching, ack, lose, ack, ack], `Limited ${smallerSize(limit)}`],
+    ["the search ends at the safe size", [doubt(safeSize + 1), ack, lose, ack], `Limited ${safeSize}`],
+    [
+      "the search does not trust a size that has arrived before it",
+      [arrive(1100), searching, ack],
+      `Searching ${safeSize}`
+    ],
+    ["nor a size that seems to arrive during it", [searching, arrive(1100), ack], `Searching ${safeSize}`],
+    ["a small probe does not lift the limit", [limitedAndIdle], `Limited ${limit}`],
+    ["a large probe lifts the limit", [limited, ackLarge], "Open Infinity"],
+    ["a probe within the limit does not lift it", [limitedAndIdle, sendWithProbe(limit), ack], `Limited ${limit}`],
+    [
+      "a loss within the limit starts a new search",
+      [limitedAndIdle, sendWithProbe(limit), lose],
+      `Searching ${safeSize}`
+    ],
+    ["a loss above the limit does not", [limited, lose], `Limited ${limit}`],
+    ["the path is cut if the smallest size is lost", [cut], "Cut 0"],
+    ["that also holds during a search", [searching, lose], "Cut 0"],
+    ["that also holds with a limit", [limited, lose, lose], "Cut 0"],
+    ["a detour that fails is given up first", [useDetour, cut], "Open Infinity"],
+    ["the advertised address is then checked", [useDetour, cut, lose], "Cut 0"],
+    ["a cut path stays cut while its checks fail", [cut, wait(checkPause.first), sendFrame, lose], "Cut 0"],
+    ["even a late ack opens a cut path", [cut, ack], "Open Infinity"],
+    ["a frame over a connection shows that only UDP is blocked", [blockedAndIdle, frameOnOwnConnection], "Blocked 0"],
+    ["such a frame says nothing about a path that works", [limitedAndIdle, frameOnOwnConnection], `Limited ${limit}`],
+    ["a detour can begin before the first check", [detourBegins], "Open Infinity"],
+    ["an ack ends the block", [blocked, ack], "Open Infinity"],
+    ["the ack of an earlier check does not", [blocked, (fixture) => fixture.ack(fixture.probes[0])], "Blocked 0"],
+    ["datagrams are used again if a connection fails during a search", [searching, connectionFails], "Open Infinity"],
+    ["or with a limit", [limited, connectionFails], "Open Infinity"],
+    ["or on a cut path, so that a crash is detected", [cut, connectionFails], "Open Infinity"],
+    ["or on a blocked path", [blocked, connectionFails], "Open Infinity"],
+    ["but not while the peer's own connection works", [cut, frameOnPeersConnection, connectionFails], "Blocked 0"],
+    [
+      "a detour begins with datagrams, and with no check of the old address",
+      [blocked, detourBegins, lose],
+      "Open Infinity"
+    ]
+  ])("%s", (_title, events, expected) => assert.strictEqual(after(...events).state, expected))
+})
+
+describe("the next check of a path", () => {
+  const smallest = doubt("Smallest")
+  const cutAndFailed = inOrder(cut, connectionFails)
+  const failedTwice = inOrder(cutAndFailed, wait(connectionPause.first), cutAndFailed)
+
+  it.each<[string, Event, Event, Size | undefined]>([
+    ["tests the smallest size first", open, doubt(fullSize), "Smallest"],
+    ["then tests the largest doubted size", inOrder(doubt(900), doubt(1200), doubt(600), smallest), ack, 1200],
+    ["tests that size only once", inOrder(doubt(1200), ack, ack, smallest), ack, undefined],
+    ["needs no large size if none is in doubt", smallest, ack, undefined],
+    ["skips a size that has recently arrived", inOrder(arrive(1200), doubt(1200)), ack, undefined],
+    ["tests a size above that one", inOrder(arrive(1200), doubt(1201)), ack, 1201],
+    ["tests a size that has arrived long ago", inOrder(arrive(1200), wait(validity), doubt(1200)), ack, 1200],
+    [
+      "tests that size even if smaller ones have arrived since",
+      inOrder(arrive(1200), wait(validity - 1000), arrive(300), arrive("Smallest"), wait(1000), doubt(1200)),
+      ack,
+      1200
+    ],
+    ["tests a doubted size within a limit", inOrder(limitedAndIdle, wait(validity), doubt(limit)), ack, limit],
+    ["tests no doubted size above a limit", inOrder(limitedAndIdle, wait(validity), doubt(limit + 1)), ack, undefined],
+    ["trusts a safe size", doubt(safeSize), ack, undefined],
+    ["does not begin while another one runs", smallest, smallest, undefined],
+    ["nor does it during a search", searching, smallest, undefined],
+    ["begins at once if a path with a limit loses a ping", limitedAndIdle, smallest, "Smallest"],
+    ["is not needed for a lost ping on a blocked path", inOrder(blockedAndIdle, wait(validity)), smallest, undefined],
+    ["follows a frame on the peer's own connection", open, frameOnPeersConnection, "Smallest"],
+    ["does not follow it if datagrams arrive", arrive("Smallest"), frameOnPeersConnection, undefined],
+    ["does not follow a frame on this node's connection", open, frameOnOwnConnection, undefined],
+    ["is not needed if an open path answers over a connection", open, sendFrame, undefined],
+    ["tries the full size again after a pause", inOrder(limitedAndIdle, wait(checkPause.first)), sendFrame, fullSize],
+    ["does not try it before", inOrder(limitedAndIdle, wait(checkPause.first - 1)), sendFrame, undefined],
+    ["tries a cut path again after a pause", inOrder(cut, wait(checkPause.first)), sendFrame, "Smallest"],
+    ["does not try a cut path before", inOrder(cut, wait(checkPause.first - 1)), sendFrame, undefined],
+    [
+      "pauses again if that fails",
+      inOrder(cut, wait(checkPause.first), sendFrame, lose, wait(2 * checkPause.first - 1)),
+      sendFrame,
+      undefined
+    ],
+    [
+      "waits twice as long after the second failure",
+      inOrder(blockedAndIdle, wait(2 * checkPause.first - 1)),
+      sendFrame,
+      undefined
+    ],
+    ["then tries a blocked path again", inOrder(blockedAndIdle, wait(2 * checkPause.first)), sendFrame, "Smallest"],
+    ["does not wait if a cut peer sends a message", inOrder(cut, message), sendFrame, "Smallest"],
+    ["still waits if a blocked peer sends one", inOrder(blockedAndIdle, message), sendFrame, undefined],
+    [
+      "pauses after a connection has failed too",
+      inOrder(cutAndFailed, wait(connectionPause.first - 1)),
+      smallest,
+      undefined
+    ],
+    ["ends that pause", inOrder(cutAndFailed, wait(connectionPause.first)), smallest, "Smallest"],
+    ["doubles that pause", inOrder(failedTwice, wait(2 * connectionPause.first - 1)), smallest, undefined],
+    ["does not pause once the peer is back", inOrder(failedTwice, message), smallest, "Smallest"],
+    ["does not pause for a failed connection of an open path", connectionFails, smallest, "Smallest"]
+  ])("%s", (_title, history, event, expected) => assert.strictEqual(after(history).checkAfter(event), expected))
+
+  it("comes at least once a minute, however long UDP has been blocked", () => {
+    const fixture = after(blockedAndIdle)
+    for (let count = 0; count < 40; count++) {
+      fixture.advance(checkPause.last)
+      assert.strictEqual(fixture.checkAfter(sendFrame), "Smallest")
+      fixture.lose()
+    }
+  })
+
+  const size = smallerSize(limit)
+
+  it.each<[string, Event, boolean]>([
+    ["a new size on an open path", arrive(size - 1), true],
+    ["no size that has recently arrived", arrive(size), false],
+    ["a size that has arrived long ago", inOrder(arrive(size), wait(validity)), true],
+    ["no size while a check runs", smallest, false],
+    ["a size that has arrived before a cut", inOrder(arrive(size), cut, ack), true],
+    ["a size that has arrived before a detour", inOrder(arrive(size), detourBegins), true],
+    [
+      "a size that has arrived before a search",
+      inOrder(arrive(1100), searching, connectionFails, ack, wait(connectionPause.first)),
+      true
+    ],
+    ["a size within a limit, once the search is a minute old", inOrder(limitedAndIdle, wait(validity)), true],
+    [
+      "that size even while the checks of the full size pause",
+      inOrder(limitedAndIdle, wait(checkPause.last), sendFrame, lose, ack),
+      true
+    ],
+    ["no size above a limit", inOrder(doubt(safeSize + 1), ack, lose, ack, lose, ack, wait(validity)), false]
+  ])("rides along with a large datagram for %s", (_title, history, expected) => {
+    assert.strictEqual(after(history).path.needsCheck(size), expected)
+  })
+
+  it("puts its probe into that datagram if there is room, and notices the loss", () => {
+    const fixture = new Fixture()
+    const probe = fixture.path.startCheckInDatagram(1000)!
+    assert.isEmpty(fixture.probes)
+    fixture.lose()
+    assert.strictEqual(fixture.state, `Searching ${safeSize}`)
+    assert.isDefined(new Fixture().path.startCheckInDatagram(fullSize - probe.length))
+  })
+
+  it("sends a probe of its own if that datagram would exceed the limit of the path", () => {
+    assert.isUndefined(after(limitedAndIdle).path.startCheckInDatagram(limit - 1))
+  })
+
+  it("sends a probe of its own if that datagram is full", () => {
+    assert.strictEqual(
+      new Fixture().checkAfter(({ path }) => assert.isUndefined(path.startCheckInDatagram(1399))),
+      1399
+    )
+  })
+})
+
+describe("a path starts the search for another address of its peer", () => {
+  it.each<[string, ReadonlyArray<Event>, ReadonlyArray<string>]>([
+    ["if it stays cut", [cut, wait(checkTime)], ["check"]],
+    ["not if a connection reaches the peer", [blocked, wait(checkTime)], []],
+    ["if a connection fails too", [blocked, connectionFails], ["connection"]],
+    ["until a check is acknowledged", [cut, wait(checkTime), ack], []]
+  ])("%s", (_title, events, expected) => assert.deepStrictEqual(after(...events).missed, expected))
+})
+
+describe("a path warns", () => {
+  const reportedLimit = inOrder(limited, ackSmallProbes(minSmallAcks), lose)
+
+  it.each<[string, ReadonlyArray<Event>, RegExp]>([
+    [
+      "of a firewall after a thorough check",
+      [blockedAndIdle],
+      /^no datagram gets to n1 at 10.0.0.2:7946 .* UDP port 7946[^|]*$/
+    ],
+    ["only once", [blockedAndIdle, wait(checkPause.last), sendFrame, lose], /^[^|]+$/],
+    ["only once of a limit", [reportedLimit, ack, wait(checkPause.last), sendFrame, lose], /^[^|]+$/],
+    ["not while the peer may have crashed", [cut, wait(checkPause.first), sendFrame, lose], /^$/],
+    ["not while acks may only be late", [blocked, becomePatient, wait(10_000)], /^$/],
+    ["not after a check that began while acks were late", [
+      cut,
+      becomePatient,
+      wait(validity - 1000),
+      frameOnOwnConnection,
+      lose
+    ], /^$/],
+    [
+      "of a limit if only the small probes arrive",
+      [reportedLimit],
+      new RegExp(`^datagrams of more than ${limit} bytes .* MTU`)
+    ],
+    ["not of a limit if loss could explain that", [limited, ackSmallProbes(minSmallAcks / 2), lose], /^$/],
+    ["and says when datagrams arrive again", [blockedAndIdle, ack], /\|datagrams reach n1 at 10.0.0.2:7946 again$/],
+    ["but says nothing after a fault without a warning", [blocked, ack, cut, ack], /^$/]
+  ])("%s", (_title, events, expected) => assert.match(after(...events).logs.join("|"), expected))
+
+  it.each<[string, Event, string]>([
+    ["a block", blockedAndIdle, "BlockedUdp"],
+    ["a limit", reportedLimit, "SmallDatagrams"]
+  ])(
+    "of %s with a problem that lasts as long as the state and the member",
+    (_title, history, kind) => {
+      const fixture = after(history)
+      const { isActive, ...diagnosis } = fixture.diagnosis!
+      assert.deepInclude(diagnosis, { kind, nodes: ["n1"] })
+      assert.isTrue(isActive!())
+      fixture.isMember = false
+      assert.isFalse(isActive!())
+      fixture.isMember = true
+      connectionFails(fixture)
+      assert.isFalse(isActive!())
+    }
+  )
+
+  it("with the address alone if no live member is there", () => {
+    const fixture = new Fixture()
+    fixture.isMember = false
+    blockedAndIdle(fixture)
+    assert.include(fixture.logs[0], `gets to ${peer} and back`)
+  })
+
+  it("without a word about ports or the MTU if the transport is a channel", () => {
+    for (const history of [blockedAndIdle, reportedLimit]) {
+      const fixture = new Fixture(true)
+      history(fixture)
+      assert.include(fixture.logs[0], "channel")
+      assert.notMatch(fixture.logs[0]!, /UDP|MTU/)
+      assert.notStrictEqual(fixture.diagnosis?.kind, "BlockedUdp")
+    }
+  })
+})
