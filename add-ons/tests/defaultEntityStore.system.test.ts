@@ -5,11 +5,12 @@ import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, FileSystem, Layer, Logger, Schema } from "effect"
+import { Effect, FileSystem, Layer, Schema } from "effect"
 import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
+import { logTo } from "../../tests/support/logs.ts"
 
 const counter = (type: string) => {
   const entity = Entity.make(type, [Rpc.make("Add", { success: Schema.Int })])
@@ -34,7 +35,7 @@ const machine = Effect.gen(function*() {
     run: <A, E, E2>(program: Effect.Effect<A, E, Sharding.Sharding>, layer: Layer.Layer<Sharding.Sharding, E2>) =>
       program.pipe(
         Effect.provide(layer),
-        Effect.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+        Effect.provide(logTo(lines))
       )
   }
 }).pipe(Effect.provide(NodeFileSystem.layer))

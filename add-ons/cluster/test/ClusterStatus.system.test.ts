@@ -4,6 +4,7 @@ import { AddOns } from "@effect-gossip/dashboard/internal"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Logger } from "effect"
+import { logFormattedTo } from "../../../tests/support/logs.ts"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import { cluster, type Sim, visitAll } from "./support/rooms.ts"
 
@@ -15,7 +16,7 @@ const observe = Effect.fnUntraced(function*(sim: Sim) {
 
 const run = <E>(test: (sim: Sim, lines: Array<string>) => Effect.Effect<void, E>) => {
   const lines: Array<string> = []
-  const logger = Logger.layer([Logger.map(Logger.formatSimple, (line) => lines.push(line))])
+  const logger = logFormattedTo(lines)
   const options = cluster(3)
   Simulation.runSync(
     {

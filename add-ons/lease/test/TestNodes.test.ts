@@ -2,8 +2,9 @@ import { Address, Gossip, MemoryTransport, ReplicatedMap, Swim, Topic } from "@e
 import { Lease, LeaseStore } from "@effect-gossip/lease"
 import * as TestNodes from "@effect-gossip/testkit/TestNodes"
 import { assert, describe, it } from "@effect/vitest"
-import { Context, DateTime, Effect, Fiber, Layer, Logger, Option, Schema, Stream } from "effect"
+import { Context, DateTime, Effect, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
+import { logTo } from "../../../tests/support/logs.ts"
 
 class Prices extends ReplicatedMap.Service<Prices>()("test/Prices", { key: Schema.String, value: Schema.Int }) {}
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
@@ -46,7 +47,6 @@ describe("TestNodes.start", () => {
 
 it.effect("a test that sets the date before it starts its nodes gets no warning about the lease store", () => {
   const warnings: Array<string> = []
-  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
   return Effect.gen(function*() {
     yield* TestClock.setTime(DateTime.toEpochMillis(DateTime.makeUnsafe("2030-01-01T23:59:50Z")))
     const [shop] = yield* TestNodes.start([node(1, [], Effect.void)])
@@ -54,6 +54,6 @@ it.effect("a test that sets the date before it starts its nodes gets no warning 
     assert.deepStrictEqual(warnings, [])
   }).pipe(
     Effect.provide([MemoryTransport.layerNetwork, LeaseStore.layerMemory]),
-    Effect.provide(Logger.layer([logger]))
+    Effect.provide(logTo(warnings, "Warn"))
   )
 })

@@ -1,10 +1,11 @@
 /** Runs nodes of `NodeGossip.layer` in the process of a test. */
 import { Membership, Readiness, Transport } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
-import { ConfigProvider, Context, Effect, Exit, Layer, Logger, Scope } from "effect"
+import { ConfigProvider, Context, Effect, Exit, Layer, Scope } from "effect"
 import * as Fs from "node:fs"
 import * as Os from "node:os"
 import * as Path from "node:path"
+import { logTo } from "../../../tests/support/logs.ts"
 
 export const temporaryDirectory = Effect.acquireRelease(
   Effect.sync(() => Fs.mkdtempSync(Path.join(Os.tmpdir(), "effect-gossip-node-"))),
@@ -20,7 +21,7 @@ export const start = Effect.fnUntraced(function*<A, E>(
   const scope = yield* Scope.fork(yield* Effect.scope)
   const context = yield* layer.pipe(
     Layer.provide(ConfigProvider.layer(ConfigProvider.fromEnv({ env }))),
-    Layer.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])),
+    Layer.provide(logTo(lines)),
     Layer.buildWithScope(scope)
   )
   return {

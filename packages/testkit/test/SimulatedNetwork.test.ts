@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
+import { reasonTagOf } from "../../../tests/support/failures.ts"
 import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as VirtualTime from "../src/VirtualTime.ts"
 import { addressOf, both, bytes, cluster, pair, peer } from "./internal/network/fixture.ts"
@@ -135,8 +136,8 @@ describe("SimulatedNetwork links", () => {
       const hash = network.traceHash()
       const one = addressOf(1)
       const two = addressOf(2)
-      assert.strictEqual((yield* Effect.flip(network.setLink(one, two, { loss: 7 }))).reason._tag, "InvalidLink")
-      assert.strictEqual((yield* Effect.flip(network.setDefaultLink({ loss: 7 }))).reason._tag, "InvalidLink")
+      assert.strictEqual(yield* reasonTagOf(network.setLink(one, two, { loss: 7 })), "InvalidLink")
+      assert.strictEqual(yield* reasonTagOf(network.setDefaultLink({ loss: 7 })), "InvalidLink")
       assert.strictEqual(network.traceHash(), hash)
     }))
 })

@@ -8,15 +8,12 @@ import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import * as Metric from "effect/Metric"
 import * as Option from "effect/Option"
+import { reasonTagOf } from "../../../tests/support/failures.ts"
 import * as MemberMetadata from "../../core/src/membership/memberMetadata.ts"
 import { scaled } from "../../core/test/support/scale.ts"
 import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as Simulation from "../src/Simulation.ts"
 import type { SimulationEvent } from "../src/SimulationEvent.ts"
-
-const reasonOf = (error: { readonly _tag: string; readonly reason?: { readonly _tag: string } }) => error.reason?._tag
-
-const agree = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
 describe("Simulation", () => {
   it("with `trace`, the trace includes the membership changes even if nothing observes them", () => {
@@ -25,7 +22,7 @@ describe("Simulation", () => {
         Effect.gen(function*() {
           if (options.isObserved) yield* sim.observe(() => {})
           for (const { name } of sim.nodes) yield* sim.start(name)
-          yield* agree(sim)
+          yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
           return sim.traceHash()
         }))
     const withChanges = hashOf({ trace: false, isObserved: true })
@@ -73,7 +70,7 @@ describe("Simulation", () => {
   it("starts all nodes, and they join through the first node", () => {
     const names = Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
-        const took = yield* agree(sim)
+        const took = yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         assert.isBelow(Duration.toMillis(took), 2000)
         return sim.running()
       }))
@@ -86,7 +83,7 @@ describe("Simulation", () => {
       gossip: (node, index) => ({ metadata: { a: new TextEncoder().encode(`${node.name}${index}`) } })
     }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const members = yield* sim.knownMembers("y")
         assert.deepStrictEqual(
           members.map((
@@ -109,7 +106,7 @@ describe("Simulation", () => {
   it("crashes a node without a leave message, and frees its address", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const before = sim.network.countersOf(sim.nodes[2]!.address).datagramsSent
         yield* sim.crash("n2")
         yield* sim.advance("3 seconds")
@@ -117,14 +114,14 @@ describe("Simulation", () => {
         assert.deepStrictEqual(sim.running(), ["n0", "n1"])
         assert.isFalse(yield* sim.isAgreed)
         yield* sim.start("n2")
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       }))
   })
 
   it("stops a node and waits until it has left", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.stop("n2")
         yield* sim.advance("1 second")
         const statuses = (yield* sim.knownMembers("n0")).map((member) => `${member.id} ${member.status}`)
@@ -136,11 +133,11 @@ describe("Simulation", () => {
   it("the nodes do not agree while one of them has an old incarnation of another node", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.crash("n2")
         yield* sim.start("n2")
         assert.isFalse(yield* sim.isAgreed)
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       }))
   })
 
@@ -184,19 +181,19 @@ describe("Simulation", () => {
   it("reports invalid arguments", () => {
     Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
-        assert.strictEqual(reasonOf(yield* Effect.flip(sim.crash("nobody"))), "UnknownNode")
-        assert.strictEqual(reasonOf(yield* Effect.flip(sim.start("n0"))), "AlreadyRunning")
+        assert.strictEqual(yield* reasonTagOf(sim.crash("nobody")), "UnknownNode")
+        assert.strictEqual(yield* reasonTagOf(sim.start("n0")), "AlreadyRunning")
         yield* sim.crash("n0")
-        assert.strictEqual(reasonOf(yield* Effect.flip(sim.knownMembers("n0"))), "NotRunning")
+        assert.strictEqual(yield* reasonTagOf(sim.knownMembers("n0")), "NotRunning")
         const never = sim.until(Effect.succeed(false), { atMost: "1 second" })
         const error = yield* Effect.flip(never)
-        assert.strictEqual(reasonOf(error), "NotReached")
+        assert.strictEqual(error.reason._tag, "NotReached")
         assert.include(error.message, "1s")
       }))
     const exit = Simulation.runSyncExit({ nodes: 1, gossip: { cluster: "" } }, () => Effect.void)
     assert(Exit.isFailure(exit))
     const failed = Effect.runSync(Effect.flip(Effect.failCause(exit.cause)))
-    assert.strictEqual(reasonOf(failed), "NotStarted")
+    assert.strictEqual(failed.reason._tag, "NotStarted")
     assert.include(failed.message, "cluster")
   })
 
@@ -208,7 +205,7 @@ describe("Simulation", () => {
           const error = yield* Effect.flip(
             sim.until(Effect.succeed(false), { atMost: "30 seconds", every: "1 second" })
           )
-          assert.strictEqual(reasonOf(error), "NotReached")
+          assert.strictEqual(error.reason._tag, "NotReached")
         }
       }))
   })

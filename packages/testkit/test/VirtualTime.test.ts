@@ -12,6 +12,7 @@ import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as TestClock from "effect/testing/TestClock"
+import { failureOf } from "../../../tests/support/failures.ts"
 import * as VirtualTime from "../src/VirtualTime.ts"
 
 /** 2026-01-01T00:00:00Z */
@@ -19,8 +20,7 @@ const defaultEpoch = 1_767_225_600_000
 
 /** Returns the reason of the `VirtualTimeError` with which a program ends. */
 const reasonOf = <A, E>(exit: Exit.Exit<A, E>): VirtualTime.VirtualTimeErrorReason => {
-  if (Exit.isSuccess(exit)) throw new Error("expected a failure, but it succeeded")
-  const error = Cause.squash(exit.cause)
+  const error = failureOf(exit)
   if (!(error instanceof VirtualTime.VirtualTimeError)) throw error
   return error.reason
 }

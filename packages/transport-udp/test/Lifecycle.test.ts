@@ -13,8 +13,9 @@ import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
+import { reasonTagOf } from "../../../tests/support/failures.ts"
 import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
-import { bytes, connect, eventually, freeAddress, listen, open, portOf, tagOf } from "./utils.ts"
+import { bytes, connect, eventually, freeAddress, listen, open, portOf } from "./utils.ts"
 
 /** Counts the open sockets and timers of this process by kind. */
 const resources = () => {
@@ -81,7 +82,7 @@ describe("closing", () => {
       const { close, transport } = yield* openIn()
       const silent = yield* listen((socket) => socket.resume())
       const fork = <A, R>(effect: Effect.Effect<A, TransportError, R>) =>
-        Effect.forkChild(tagOf(Effect.asVoid(effect)), { startImmediately: true })
+        Effect.forkChild(reasonTagOf(Effect.asVoid(effect)), { startImmediately: true })
 
       const handling = yield* Deferred.make<void>()
       let interrupted = false

@@ -2,9 +2,7 @@
  * Helpers for tests with real sockets. All sockets use loopback and free ports, and close with the scope of the test.
  */
 import * as Address from "@effect-gossip/core/Address"
-import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { Packet } from "@effect-gossip/core/MemoryTransport"
-import type { TransportError } from "@effect-gossip/core/Transport"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -35,13 +33,6 @@ export const filled = (size: number, seed = 1) => {
 }
 
 export const portOf = (address: Address.Address) => Address.parts(address).port
-
-export const reasonOf = <A, E extends TransportError | GossipError, R>(
-  effect: Effect.Effect<A, E, R>
-): Effect.Effect<E["reason"], A, R> => Effect.map(Effect.flip(effect), (error) => error.reason)
-
-export const tagOf = <A, E extends TransportError | GossipError, R>(effect: Effect.Effect<A, E, R>) =>
-  Effect.map(reasonOf(effect), (reason) => reason._tag)
 
 /** Receives `count` packets. */
 export const take = Effect.fnUntraced(function*(receiver: Receiver, count: number) {

@@ -11,9 +11,9 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
 import * as ManagedRuntime from "effect/ManagedRuntime"
 import * as TestClock from "effect/testing/TestClock"
+import { logTo } from "../../../../tests/support/logs.ts"
 
 /** Advances the clock in small steps, so that promises can settle in between. */
 const advance = Effect.fnUntraced(function*(millis: number) {
@@ -26,7 +26,6 @@ const startNodes = Effect.gen(function*() {
   const network = yield* Layer.build(MemoryTransport.layerNetwork)
   const clock = yield* Clock.Clock
   const errors: Array<string> = []
-  const logger = Logger.make(({ logLevel, message }) => logLevel === "Error" && errors.push(String(message)))
   const start = Effect.fnUntraced(function*(index: number) {
     const link = Latch.makeUnsafe(true)
     const compareAndSet: typeof store.compareAndSet = (...args) => link.whenOpen(store.compareAndSet(...args))
@@ -36,7 +35,7 @@ const startNodes = Effect.gen(function*() {
         Layer.provide([Swim.layer(), Layer.succeed(LeaseStore.LeaseStore, { ...store, compareAndSet })]),
         Layer.provide(MemoryTransport.layer({ address: Address.fromStringUnsafe(`127.0.0.${index}:7946`) })),
         Layer.provide(Layer.succeedContext(network)),
-        Layer.provideMerge(Layer.merge(Layer.succeed(Clock.Clock, clock), Logger.layer([logger])))
+        Layer.provideMerge(Layer.merge(Layer.succeed(Clock.Clock, clock), logTo(errors, "Error")))
       )
     )
     yield* Effect.addFinalizer(() => runtime.disposeEffect)

@@ -9,15 +9,15 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
 import * as Scope from "effect/Scope"
+import { logTo } from "../../../../tests/support/logs.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease>
 
 /** Runs a test on two nodes, and returns their warnings and errors. */
 const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>) => {
   const lines: Array<string> = []
-  const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+  const logger = logTo(lines)
   Simulation.runSync(
     {
       nodes: 2,

@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { reasonOf } from "../../../../tests/support/failures.ts"
 import { Broadcast } from "../../src/broadcast/Broadcast.ts"
 import * as RumorMongering from "../../src/broadcast/RumorMongering.ts"
 import { Strategy } from "../../src/broadcast/Strategy.ts"
@@ -26,7 +27,7 @@ describe("RumorMongering", () => {
       Effect.gen(function*() {
         const error = yield* Effect.flip(RumorMongering.make(options))
         assert.deepInclude(error.reason, { _tag: "InvalidOption", option })
-        assert.deepInclude((yield* Effect.flip(Layer.build(RumorMongering.layer(options)))).reason, {
+        assert.deepInclude(yield* reasonOf(Layer.build(RumorMongering.layer(options))), {
           _tag: "InvalidOption",
           option
         })

@@ -2,14 +2,15 @@
 import { Discovery, Readiness } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Logger } from "effect"
+import { Effect, Layer } from "effect"
+import { logTo } from "../../../../tests/support/logs.ts"
 
 /** Starts the node `new` beside the running node `old`. The discovery of the new node returns `listed`. */
 const joinWith = (listed: ReadonlyArray<string>) => {
   const lines: Array<string> = []
   const NewParts = Layer.merge(
     Discovery.layerEffect(Effect.succeed(listed)),
-    Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    logTo(lines)
   )
   return Simulation.runSync(
     {

@@ -3,6 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Logger, Scope } from "effect"
 import { KeyValueStore } from "effect/persistence"
 import { TestClock } from "effect/testing"
+import { logTo } from "../../../../tests/support/logs.ts"
 import { Carts, fill, keyOf, protocols, schemas, size } from "../support/deploys.ts"
 
 class Online extends Presence.Service<Online>()("test/Online", schemas) {}
@@ -30,8 +31,7 @@ describe.each(Object.entries(protocols))("under TestClock and without the testki
     }).pipe(Effect.scoped, Effect.provide(environment)))
 
   it.effect("keep all writes, and log no error, if they stop oldest first", () => {
-    const errors: Array<unknown> = []
-    const logger = Logger.make(({ logLevel, message }) => logLevel === "Error" && errors.push(message))
+    const errors: Array<string> = []
     return Effect.gen(function*() {
       const nodes = []
       for (let host = 1; host <= 6; host++) {
@@ -48,7 +48,7 @@ describe.each(Object.entries(protocols))("under TestClock and without the testki
         yield* stop
       }
       assert.deepStrictEqual(errors, [])
-    }).pipe(Effect.scoped, Effect.provide([MemoryTransport.layerNetwork, Logger.layer([logger])]))
+    }).pipe(Effect.scoped, Effect.provide([MemoryTransport.layerNetwork, logTo(errors, "Error")]))
   })
 
   it.effect("become ready only after their timer for a retry if their seed starts last", () =>

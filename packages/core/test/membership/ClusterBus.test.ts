@@ -4,6 +4,7 @@ import * as ConfigProvider from "effect/ConfigProvider"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { reasonOf } from "../../../../tests/support/failures.ts"
 import * as ClusterBus from "../../src/membership/ClusterBus.ts"
 
 const failure = (options: ClusterBus.Options) => Effect.flip(Layer.build(ClusterBus.layer(options)))
@@ -34,7 +35,7 @@ describe("ClusterBus", () => {
         const many = yield* ClusterBus.bounds(200, { nodeTimeout })
         assert.strictEqual(Duration.toMillis(many.detection), Duration.toMillis(few.detection) + nodeTimeout)
       }
-      assert.deepInclude((yield* Effect.flip(ClusterBus.bounds(6, { nodeTimeout: 0 }))).reason, {
+      assert.deepInclude(yield* reasonOf(ClusterBus.bounds(6, { nodeTimeout: 0 })), {
         _tag: "InvalidOption",
         option: "nodeTimeout"
       })

@@ -4,6 +4,7 @@ import * as ConfigProvider from "effect/ConfigProvider"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { reasonOf } from "../../../../tests/support/failures.ts"
 import * as Heartbeat from "../../src/membership/Heartbeat.ts"
 
 const failure = (options: Heartbeat.Options) => Effect.flip(Layer.build(Heartbeat.layer(options)))
@@ -67,7 +68,7 @@ describe("Heartbeat", () => {
       // the digests of a large cluster need several datagrams
       const [large, twice] = [yield* Heartbeat.bounds(520), yield* Heartbeat.bounds(1024)]
       assert.approximately(Duration.toMillis(twice.detection) / Duration.toMillis(large.detection), 1024 / 520, 0.1)
-      assert.deepInclude((yield* Effect.flip(Heartbeat.bounds(5, { phiThreshold: 0 }))).reason, {
+      assert.deepInclude(yield* reasonOf(Heartbeat.bounds(5, { phiThreshold: 0 })), {
         _tag: "InvalidOption",
         option: "phiThreshold"
       })

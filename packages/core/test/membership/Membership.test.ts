@@ -44,8 +44,6 @@ const everyoneSees = (sim: Sim, id: string, status: Status) =>
     (statuses) => statuses.every((seen) => seen === status)
   )
 
-const agree = (sim: Sim) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
-
 /** Collects the membership events of a node from now on. */
 const watch = Effect.fnUntraced(function*(sim: Sim, name: string) {
   const seen: Array<MembershipEvent> = []
@@ -61,7 +59,7 @@ const summary = (events: ReadonlyArray<MembershipEvent>) =>
 describe("Membership", () => {
   behaviour("nodes that join through one seed know each other", { nodes: 5 }, (sim) =>
     Effect.gen(function*() {
-      const time = yield* agree(sim)
+      const time = yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       assert.isAtMost(Duration.toMillis(time), 2000)
       const members = yield* sim.knownMembers("n3")
       assert.sameMembers(members.map((member) => member.id), ["n0", "n1", "n2", "n3", "n4"])
@@ -76,7 +74,7 @@ describe("Membership", () => {
     (sim) =>
       Effect.gen(function*() {
         for (const name of ["n0", "n1"]) yield* sim.start(name)
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const year = 365 * 24 * 60 * 60 * 1000
         const jump = (by: number) => sim.inject({ _tag: "ClockJump", at: 0, node: "n2", by })
         for (let i = 0; i < 2; i++) yield* jump(-year)
@@ -95,7 +93,7 @@ describe("Membership", () => {
     { nodes: 4 },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const events = yield* watch(sim, "n1")
         yield* sim.crash("n2")
         yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "12 seconds", every: "100 millis" })
@@ -109,7 +107,7 @@ describe("Membership", () => {
     { nodes: 4 },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const events = yield* watch(sim, "n1")
         yield* sim.stop("n2")
         yield* sim.until(everyoneSees(sim, "n2", "Left"), { atMost: "2 seconds" })
@@ -126,7 +124,7 @@ describe("Membership", () => {
       Effect.gen(function*() {
         const statusesIn = (list: Sim["members"]) =>
           Effect.map(list("n0"), (members) => members.map(({ id, status }) => `${id} ${status}`))
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.stop("n3")
         yield* sim.partition(["n2"])
         const isSuspected = Effect.map(statusesIn(sim.members), (statuses) => statuses.includes("n2 Suspect"))
@@ -142,7 +140,7 @@ describe("Membership", () => {
     { nodes: 4 },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const before = (yield* find(sim, "n1", "n2"))!
         yield* sim.crash("n2")
         yield* sim.advance("200 millis")
@@ -162,12 +160,12 @@ describe("Membership", () => {
     { nodes: 4 },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.crash("n2")
         yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "12 seconds", every: "100 millis" })
         const events = yield* watch(sim, "n1")
         yield* sim.start("n2")
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         assert.deepStrictEqual(summary(events).filter((event) => event.endsWith("n2")), ["Died n2", "Joined n2"])
       })
   )
@@ -177,7 +175,7 @@ describe("Membership", () => {
     { nodes: 5 },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const events = yield* watch(sim, "n1")
         const cut = yield* sim.partition(["n2"])
         yield* sim.until(Effect.map(statusOf(sim, "n1", "n2"), (status) => status === "Suspect"), {
@@ -195,7 +193,7 @@ describe("Membership", () => {
     { nodes: 6 },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const cut = yield* sim.partition(["n3", "n4", "n5"])
         yield* sim.advance("1 minute")
         assert.strictEqual((yield* sim.knownMembers("n4")).filter(isLive).length, 3)
@@ -209,7 +207,7 @@ describe("Membership", () => {
     parts: Swim.layer({ deadRetention: "30 seconds" })
   }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const cut = yield* sim.partition(["n2", "n3"])
       yield* sim.advance(scaled("90 seconds", "3 minutes"))
       assert.sameMembers((yield* sim.knownMembers("n0")).map((member) => member.id), ["n0", "n1"])
@@ -222,7 +220,7 @@ describe("Membership", () => {
     parts: Swim.layer({ deadRetention: "30 seconds" })
   }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const events = yield* watch(sim, "n1")
       yield* sim.crash("n2")
       yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "15 seconds", every: "100 millis" })
@@ -269,7 +267,7 @@ describe("Membership", () => {
     gossip: (node) => ({ metadata: Role.encodeUnsafe({ role: "web", zone: node.name }) })
   }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const roleOf = (observer: string, id: string) =>
         sim.on(
           observer,
@@ -303,7 +301,7 @@ describe("Membership", () => {
 
   behaviour("the error of a failed join names the reason", { nodes: 2 }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const join = (seeds: ReadonlyArray<string>) =>
         Effect.gen(function*() {
           const fiber = yield* Effect.forkScoped(
@@ -332,19 +330,19 @@ describe("Membership", () => {
       assert.strictEqual((yield* sim.knownMembers("n0")).length, 1)
       const join = sim.on("n0", Effect.flatMap(Membership, (membership) => membership.join([sim.nodes[1]!.address])))
       yield* Effect.forkScoped(join)
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
     }))
 
   behaviour("a node that left can join again", { nodes: 3 }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       yield* Effect.forkScoped(sim.on("n2", Effect.flatMap(Membership, (membership) => membership.leave)))
       yield* sim.until(everyoneSees(sim, "n2", "Left"), { atMost: "3 seconds" })
       yield* sim.advance("5 seconds")
       assert.strictEqual(yield* statusOf(sim, "n2", "n2"), "Left")
       const join = sim.on("n2", Effect.flatMap(Membership, (membership) => membership.join([sim.nodes[0]!.address])))
       yield* Effect.forkScoped(join)
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       yield* sim.advance("30 seconds")
       assert.isTrue(yield* sim.isAgreed)
     }))
@@ -361,7 +359,7 @@ describe("Membership", () => {
 
   behaviour("the stream of changes starts with all current members", { nodes: 3 }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       yield* sim.crash("n1")
       yield* sim.until(everyoneSees(sim, "n1", "Dead"), { atMost: "12 seconds", every: "100 millis" })
       const events = yield* watch(sim, "n0")
@@ -390,7 +388,7 @@ describe("Membership", () => {
 
   behaviour("a slow subscriber gets the last event of each member", { nodes: 2 }, (sim) =>
     Effect.gen(function*() {
-      yield* agree(sim)
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const prompt = yield* watch(sim, "n0")
       const changes = yield* sim.on("n0", Membership.useSync((membership) => membership.changes))
       const pull = yield* Stream.toPull(changes)
@@ -417,13 +415,13 @@ describe("Membership", () => {
     { nodes: 3, link: { duplication: 0.5 } },
     (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const events = yield* watch(sim, "n0")
         for (let life = 0; life < 3; life++) {
           yield* sim.crash("n2")
           yield* sim.until(everyoneSees(sim, "n2", "Dead"), { atMost: "20 seconds", every: "100 millis" })
           yield* sim.start("n2")
-          yield* agree(sim)
+          yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         }
         assert.isAbove(sim.network.totals().datagramsDuplicated, 0)
         const own = events.filter((event) => event._tag !== "Conflict" && event.member.id === "n2")

@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import { reasonOf } from "../../../../tests/support/failures.ts"
 import type { GossipError } from "../../src/internal/errors/gossipError.ts"
 import * as GossipMetrics from "../../src/internal/reporting/metrics.ts"
 import * as Presence from "../../src/presence/Presence.ts"
@@ -33,9 +34,6 @@ const run = <E>(nodes: number, program: (sim: Sim) => Effect.Effect<void, E, Sco
     { nodes, seed: 1, layer: Documents.layer },
     (sim: Sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "10 seconds" }), program(sim))
   )
-
-const reasonOf = <A>(effect: Effect.Effect<A, ReplicationError | GossipError>) =>
-  Effect.map(Effect.flip(effect), ({ reason }) => reason)
 
 const at = (line: number) => ({ line })
 

@@ -4,9 +4,10 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
+import { reasonTagOf } from "../../../../tests/support/failures.ts"
+import { logTo } from "../../../../tests/support/logs.ts"
 import { packRecord } from "../../src/replication/internal/collection/encoding.ts"
 import * as ReplicaStore from "../../src/replication/ReplicaStore.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
@@ -113,7 +114,7 @@ const deploy = (
   test: (deploy: Deploy) => Effect.Effect<void, Error, Scope.Scope>
 ) => {
   const log: Array<string> = []
-  const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+  const logger = logTo(log)
   Simulation.runSync({ nodes: 2, parts: logger, minimumLogLevel: "Warn" }, (sim) =>
     Effect.gen(function*() {
       const scope = yield* Effect.scope
@@ -131,9 +132,6 @@ const deploy = (
     }))
 }
 
-const reasonOf = <A>(write: Effect.Effect<A, { readonly reason: { readonly _tag: string } }>) =>
-  Effect.match(write, { onFailure: ({ reason }) => reason._tag, onSuccess: () => undefined })
-
 describe("an entry whose key", () => {
   for (const change of changes) {
     it(`${change.title} is named in the warning, and can be deleted with \`overwriteUnreadable\``, () => {
@@ -141,7 +139,7 @@ describe("an entry whose key", () => {
         change,
         Effect.fnUntraced(function*({ log, newer, older, sim }) {
           assert.include(log.join("\n"), `cannot read the entry of ${change.text}: `)
-          assert.strictEqual(yield* reasonOf(newer.delete(change.key)), "InvalidKey")
+          assert.strictEqual(yield* reasonTagOf(newer.delete(change.key)), "InvalidKey")
           yield* newer.delete(change.key, { overwriteUnreadable: true })
           yield* sim.advance("1 second")
           assert.deepStrictEqual([yield* older.entries, yield* newer.entries], [[], []])

@@ -14,6 +14,7 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import { failureOf } from "../../../../tests/support/failures.ts"
 import * as GossipMetrics from "../../src/internal/reporting/metrics.ts"
 import { Membership, MembershipProtocol } from "../../src/membership/Membership.ts"
 import * as Swim from "../../src/membership/Swim.ts"
@@ -110,8 +111,7 @@ const start = <A, E>(
 
 /** Returns `reason._tag` of an `RpcClientError`. */
 const reasonOf = <A, E>(exit: Exit.Exit<A, E | RpcClientError>): string => {
-  assert(Exit.isFailure(exit))
-  const error = Cause.squash(exit.cause)
+  const error = failureOf(exit)
   assert(typeof error === "object" && error !== null && "reason" in error)
   return (error.reason as { readonly _tag: string })._tag
 }

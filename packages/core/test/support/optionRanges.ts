@@ -12,7 +12,7 @@ interface Setup extends Pick<Simulation.Options, "gossip" | "parts"> {
 }
 
 /** Starts a node. Returns the error, or `undefined` if the node has started. */
-const errorOf = (setup: Setup): string | undefined => {
+export const startErrorOf = (setup: Setup): string | undefined => {
   const exit = Simulation.runSyncExit({ nodes: 1, ...setup }, () => Effect.void)
   return Exit.isFailure(exit) ? String(Cause.squash(exit.cause)) : undefined
 }
@@ -23,11 +23,11 @@ export const check = (
   setupOf: (options: object) => Setup
 ) =>
   it(subject, () => {
-    assert.isUndefined(errorOf(setupOf({})))
+    assert.isUndefined(startErrorOf(setupOf({})))
     const values = optionValues(schema)
     assert.isNotEmpty(values)
     for (const value of values) {
-      const error = errorOf(setupOf(value.options))
+      const error = startErrorOf(setupOf(value.options))
       if (error !== undefined) assertBlames(error, value)
     }
   })

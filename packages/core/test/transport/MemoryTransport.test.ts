@@ -6,11 +6,10 @@ import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as TestClock from "effect/testing/TestClock"
+import { reasonOf } from "../../../../tests/support/failures.ts"
 import { echo, roundTrip } from "../../../testkit/src/internal/transportSuite/ends.ts"
 import { peer } from "../../../testkit/src/internal/transportSuite/peer.ts"
 import * as Address from "../../src/Address.ts"
-import type { GossipError } from "../../src/internal/errors/gossipError.ts"
-import type { TransportError } from "../../src/transport/errors.ts"
 import * as MemoryTransport from "../../src/transport/MemoryTransport.ts"
 import { Transport } from "../../src/transport/Transport.ts"
 
@@ -23,9 +22,6 @@ const there = addressOf(2)
 
 const bytes = (...values: ReadonlyArray<number>) => Uint8Array.from(values)
 const numbers = (packet: MemoryTransport.Packet) => Array.from(packet.payload)
-
-const reasonOf = <A, R>(effect: Effect.Effect<A, TransportError | GossipError, R>) =>
-  Effect.map(Effect.flip(effect), (error) => error.reason)
 
 /** A network model that holds back all datagrams and connections until the test delivers them. */
 const held = () => {

@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
 import * as TestClock from "effect/testing/TestClock"
+import { reasonTagOf } from "../../../../tests/support/failures.ts"
 import * as Address from "../../src/Address.ts"
 import { AddressInUse, TransportError } from "../../src/transport/errors.ts"
 import { decodeAll, encode, encodeAll, kinds } from "../../src/transport/internal/messageConnection.ts"
@@ -114,7 +115,7 @@ describe("Transport.fromMessages on a faulty channel", () => {
       const { connect } = yield* loopback()
       // the transport has both ends of each connection
       yield* Effect.replicateEffect(connect, 2048, { concurrency: "unbounded" })
-      assert.strictEqual((yield* Effect.flip(connect)).reason._tag, "Refused")
+      assert.strictEqual(yield* reasonTagOf(connect), "Refused")
     }))
 })
 

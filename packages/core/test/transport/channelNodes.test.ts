@@ -2,9 +2,10 @@
 import { Address, Gossip, Membership, Readiness, Status, Swim, Topic, Transport } from "@effect-gossip/core"
 import { TestNodes } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Cause, Context, Effect, Exit, Fiber, Layer, Logger, Queue, Redacted, Schema, Scope, Stream } from "effect"
+import { Cause, Context, Effect, Exit, Fiber, Layer, Queue, Redacted, Schema, Scope, Stream } from "effect"
 import { HttpRouter, HttpServerRequest } from "effect/http"
 import { TestClock } from "effect/testing"
+import { logFormattedTo } from "../../../../tests/support/logs.ts"
 import * as GossipHttp from "../../src/observability/GossipHttp.ts"
 import { decodeAll, encode, kinds, type Message } from "../../src/transport/internal/messageConnection.ts"
 import { unprintableErrors } from "../support/unprintableErrors.ts"
@@ -130,7 +131,7 @@ it.effect("500 messages per second arrive promptly over a channel whose `send` t
 /** Returns the lines of a log, and the layer that collects them. */
 const collectLog = () => {
   const lines: Array<string> = []
-  return { lines, Log: Logger.layer([Logger.map(Logger.formatSimple, (line) => lines.push(line))]) }
+  return { lines, Log: logFormattedTo(lines) }
 }
 
 it.effect("a node blames its channel, and no port, if the channel loses all datagrams", () =>

@@ -1,10 +1,11 @@
 import { Gossip, ReplicatedMap } from "@effect-gossip/core"
 import { NodeGossip, RunningNodes } from "@effect-gossip/node"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import * as Fs from "node:fs"
 import * as Http from "node:http"
 import * as Path from "node:path"
+import { logTo } from "../../../../tests/support/logs.ts"
 import { runSync } from "../../../../tests/support/processes.ts"
 import { refusal, start, temporaryDirectory } from "../nodes.ts"
 
@@ -107,7 +108,7 @@ describe("HTTP", () => {
       const Migration = Layer.effectDiscard(Effect.map(probe, (status) => assert.strictEqual(status, 503)))
       const { context } = yield* start(Migration.pipe(
         Gossip.provideNode(Node({ httpPort: 0 })),
-        Layer.provideMerge(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+        Layer.provideMerge(logTo(lines))
       ))
       assert.strictEqual(yield* probe, 200)
 

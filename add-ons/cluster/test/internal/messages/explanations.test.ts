@@ -1,10 +1,11 @@
 /** The message of a failed call names the call and the cause. */
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Cause, Effect, Exit, Layer, Logger, Schema, Stream } from "effect"
+import { Cause, Effect, Exit, Layer, Schema, Stream } from "effect"
 import { ClusterSchema, Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { inspect } from "node:util"
+import { logFormattedTo } from "../../../../../tests/support/logs.ts"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 
@@ -51,7 +52,7 @@ const setUp = (lines: Array<string> = []) => ({
     const assignedShardGroups = name === "n0" ? ["default"] : []
     const options = { persistMessages: true, shardingConfig: { shardsPerGroup: 1, assignedShardGroups } }
     const entities = name === "n0" ? Layer.merge(Accounts, Counters) : Layer.empty
-    const logger = Logger.layer([Logger.map(Logger.formatSimple, (line) => lines.push(line))])
+    const logger = logFormattedTo(lines)
     return Layer.provideMerge(ClusterTest.layer(entities, options), logger)
   }
 })

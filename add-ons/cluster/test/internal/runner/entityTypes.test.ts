@@ -1,7 +1,8 @@
 import { assert, it } from "@effect/vitest"
-import { Effect, Exit, Layer, Logger, Schema, Stream } from "effect"
+import { Effect, Exit, Layer, Schema, Stream } from "effect"
 import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
+import { logTo } from "../../../../../tests/support/logs.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 import { runCluster } from "../../support/runCluster.ts"
 
@@ -17,7 +18,7 @@ const warningsOf = (program: Effect.Effect<unknown, Error, Sharding.Sharding>) =
     nodes: 1,
     seed: 1,
     minimumLogLevel: "Warn",
-    parts: Logger.layer([Logger.make(({ message }) => lines.push(`${message}`))]),
+    parts: logTo(lines),
     layer: Layer.effectDiscard(Effect.forEach([program, program], (program) => Effect.forkScoped(program))),
     shardingConfig: { shardsPerGroup: 1 }
   }, (sim) => sim.advance("7 seconds"))

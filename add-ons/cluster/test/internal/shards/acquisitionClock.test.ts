@@ -3,10 +3,11 @@ import { Lease } from "@effect-gossip/lease"
 import { Fault } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Effect, Layer, Logger, References } from "effect"
+import { Effect, Layer, References } from "effect"
 import { Entity, RunnerAddress, RunnerStorage } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as Fs from "node:fs"
+import { logTo } from "../../../../../tests/support/logs.ts"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as AcquisitionClock from "../../../src/internal/shards/acquisitionClock.ts"
 
@@ -58,7 +59,7 @@ const logOfLoop = (fiber: string) => {
     Effect.repeat({ times: 10 }),
     Effect.annotateLogs({ fiber }),
     Effect.provide(Layer.provide(AcquisitionClock.layer, RunnerStorage.layerMemory)),
-    Effect.provideService(Logger.CurrentLoggers, new Set([Logger.make(({ message }) => lines.push(`${message}`))])),
+    Effect.provide(logTo(lines)),
     Effect.provideService(References.MinimumLogLevel, "Warn"),
     Effect.as(lines)
   )

@@ -6,9 +6,9 @@ import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
 import * as Random from "effect/Random"
 import { scaled } from "../../../../../packages/core/test/support/scale.ts"
+import { logTo } from "../../../../../tests/support/logs.ts"
 
 const blue = ["n0", "n1", "n2"]
 const green = blue.map((name) => `${name}.1`)
@@ -121,7 +121,7 @@ it("finds a rival behind a seed that uses no leases", () => {
 
 it("only warns of a rival after its first minute", () => {
   const lines: Array<string> = []
-  const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+  const logger = logTo(lines)
   Simulation.runSync({
     nodes: 2,
     minimumLogLevel: "Warn",

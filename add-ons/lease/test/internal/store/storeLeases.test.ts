@@ -9,8 +9,8 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
 import * as Option from "effect/Option"
+import { logTo } from "../../../../../tests/support/logs.ts"
 import { decodeSession } from "../../../src/internal/store/sessionRecord.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease | LeaseStore.LeaseStore>
@@ -33,7 +33,7 @@ const withStore = (change: (store: Store) => Partial<Store>) => ({
 
 const withLog = (lines: Array<string>): Options => ({
   minimumLogLevel: "Warn",
-  layer: Layer.provide(LeaseTest.layer(), Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+  layer: Layer.provide(LeaseTest.layer(), logTo(lines))
 })
 
 const token = Lease.withLease("job", ({ token }) => Effect.succeed(token))

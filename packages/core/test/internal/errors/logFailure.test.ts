@@ -1,6 +1,7 @@
 import { assert, it } from "@effect/vitest"
-import { Effect, Logger, Stream } from "effect"
+import { Effect, Stream } from "effect"
 import { TestClock } from "effect/testing"
+import { logFormattedTo } from "../../../../../tests/support/logs.ts"
 import * as Gossip from "../../../src/Gossip.ts"
 import { unprintableErrors } from "../../support/unprintableErrors.ts"
 
@@ -11,8 +12,7 @@ it.effect.each(Object.keys(unprintableErrors))(
     const handled: Array<number> = []
     const handle = (element: number) =>
       element === 1 ? Effect.fail(unprintableErrors[name]!) : Effect.sync(() => handled.push(element))
-    const logger = Logger.map(Logger.formatSimple, (line) => lines.push(line))
-    yield* Effect.provide(Gossip.listen(Stream.make(1, 2), handle), Logger.layer([logger]))
+    yield* Effect.provide(Gossip.listen(Stream.make(1, 2), handle), logFormattedTo(lines))
     yield* TestClock.adjust(0)
     assert.deepStrictEqual(handled, [2])
     assert.include(lines[0], "continues with the next event")

@@ -1,13 +1,12 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
-import * as Logger from "effect/Logger"
 import * as TestClock from "effect/testing/TestClock"
+import { logTo } from "../../../../../tests/support/logs.ts"
 import { makeWarn } from "../../../src/internal/reporting/warnings.ts"
 
 describe("makeWarn", () => {
   it.effect("logs at most one warning per minute for each subject", () => {
     const lines: Array<string> = []
-    const logger = Logger.make(({ message }) => void lines.push(String(message)))
     return Effect.gen(function*() {
       const warn = yield* makeWarn({ node: "a" })
       for (const text of ["first", "second"]) warn("disk", text)
@@ -18,6 +17,6 @@ describe("makeWarn", () => {
       warn("disk", "fourth")
       yield* Effect.yieldNow
       assert.deepStrictEqual(lines, ["first", "other", "fourth"])
-    }).pipe(Effect.provide(Logger.layer([logger])))
+    }).pipe(Effect.provide(logTo(lines)))
   })
 })

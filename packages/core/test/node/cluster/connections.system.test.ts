@@ -1,8 +1,10 @@
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Duration, Effect, Fiber, Layer, Logger, Schema, type Scope, Stream } from "effect"
+import { Duration, Effect, Fiber, Layer, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup, RpcSerialization } from "effect/rpc"
+import { reasonTagOf } from "../../../../../tests/support/failures.ts"
+import { logTo } from "../../../../../tests/support/logs.ts"
 
 class Api extends RpcGroup.make(
   Rpc.make("Put", { payload: { text: Schema.String } }),
@@ -42,7 +44,7 @@ const run = <E>(
     seed,
     link,
     layer: Layer.provide(MemberRpc.layerServer(Api), handlers),
-    parts: Logger.layer([Logger.make(({ message }) => seen.warnings.push(String(message)))]),
+    parts: logTo(seen.warnings),
     minimumLogLevel: "Warn"
   }, (sim) => Effect.flatMap(connect(sim, seen), test))
 }
@@ -154,7 +156,7 @@ describe("calls over a broken link", () => {
           else yield* sim.partition(["n0"], ["n1"])
           for (const reason of ["SocketCloseError", "SocketOpenError"]) {
             const start = sim.now()
-            assert.strictEqual((yield* Effect.flip(put(0))).reason._tag, reason)
+            assert.strictEqual(yield* reasonTagOf(put(0)), reason)
             assert.isAtMost(sim.now() - start, 15_000)
           }
           assert.strictEqual((yield* sim.knownMembers("n0")).find(({ id }) => id === "n1")?.status, "Alive")

@@ -5,7 +5,8 @@
 import { Status, Topic, Transport } from "@effect-gossip/core"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
+import { logTo } from "../../../../../tests/support/logs.ts"
 import { protocols } from "../../support/deploys.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
@@ -36,7 +37,7 @@ const simulate = <E>(
           : inner.send(address, datagram)
     }))
   )
-  const Common = Layer.merge(protocols[protocol], Logger.layer([Logger.make(({ message }) => log.push(`${message}`))]))
+  const Common = Layer.merge(protocols[protocol], logTo(log))
   const parts = ({ name }: Simulation.SimulatedNode) => Layer.merge(Common, name === "n1" ? Firewall : Layer.empty)
   const options = { nodes, seed: 1, start: false, layer: News.layer, parts, minimumLogLevel: "Warn" } as const
   Simulation.runSync(options, (sim) =>

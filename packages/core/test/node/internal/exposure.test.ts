@@ -3,7 +3,8 @@ import * as PortableCipher from "@effect-gossip/core/PortableCipher"
 import { Transport } from "@effect-gossip/core/Transport"
 import { VirtualTime } from "@effect-gossip/testkit"
 import { afterEach, assert, it, vi } from "@effect/vitest"
-import { Effect, Layer, Logger, Redacted } from "effect"
+import { Effect, Layer, Redacted } from "effect"
+import { logTo } from "../../../../../tests/support/logs.ts"
 
 const keys = Redacted.make(btoa("k".repeat(32)))
 const plain = Gossip.layer({ name: "a" })
@@ -16,11 +17,10 @@ const problems = (
   address = "10.0.0.1:7946"
 ) => {
   const lines: Array<string> = []
-  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && lines.push(String(message)))
   const layer = node.pipe(
     Layer.provide([Swim.layer(), Layer.effect(Transport, Transport.useSync((inner) => ({ ...inner, reach })))]),
     Layer.provide(MemoryTransport.layer({ address: Address.fromStringUnsafe(address) })),
-    Layer.provide([MemoryTransport.layerNetwork, PortableCipher.layer, Logger.layer([logger])])
+    Layer.provide([MemoryTransport.layerNetwork, PortableCipher.layer, logTo(lines, "Warn")])
   )
   const run = Effect.provide(Effect.sleep("1 second"), layer)
   VirtualTime.runSync(Effect.catch(run, ({ message }) => Effect.sync(() => lines.push(`fails: ${message}`))))

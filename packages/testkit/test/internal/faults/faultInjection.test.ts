@@ -10,8 +10,6 @@ import * as SimulatedNetwork from "../../../src/SimulatedNetwork.ts"
 import * as Simulation from "../../../src/Simulation.ts"
 import { Orders, SimulatedOrders } from "../../orders.ts"
 
-const formed = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
-
 const statusOf = (sim: Simulation.Simulation, observer: string, of: string) =>
   Effect.map(sim.knownMembers(observer), (members) => members.find((member) => member.id === of)?.status)
 
@@ -100,7 +98,7 @@ describe("link faults", () => {
   it("a link fault changes all links of the nodes in its group, including links within the group", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const dropped = (names: ReadonlyArray<string>) =>
           Effect.gen(function*() {
             const { end } = yield* sim.inject(Fault.link(names, { loss: 1 }))
@@ -158,7 +156,7 @@ describe("slow processors", () => {
   it("a slow processor delays responses but keeps their order", () => {
     Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const done: Array<number> = []
         const order = Array.from({ length: 100 }, (_, index) => index)
         const work = Effect.forEach(Array.from({ length: 500 }), () => Effect.void, { discard: true })
@@ -201,7 +199,7 @@ describe("nodes behind a NAT", () => {
   it("a node behind a NAT is reachable at its advertised address only if the NAT allows it", () => {
     Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const refused = () => sim.network.totals().datagramsDropped.Nat
         const open = yield* sim.inject(Fault.nat("n1"))
         yield* sim.advance("5 seconds")
@@ -239,7 +237,7 @@ describe("crashes", () => {
   it("a crash can restart a node at a new address or with a new id", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const before = sim.nodes[1]!
         yield* sim.inject([
           Fault.crash("n1", { for: "20 seconds", address: "new" }),
@@ -255,7 +253,7 @@ describe("crashes", () => {
   it("the node restarts when the crash fault ends", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.inject(Fault.crash("n1", { for: "20 seconds" }))
         assert.deepStrictEqual(sim.running(), ["n0", "n2"])
         yield* sim.advance("19 seconds")
@@ -263,7 +261,7 @@ describe("crashes", () => {
         yield* sim.advance("1 second")
         assert.deepStrictEqual(sim.running(), ["n0", "n1", "n2"])
         assert.strictEqual(sim.lifeOf("n1"), 2)
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       }))
   })
 
@@ -332,7 +330,7 @@ describe("paused nodes", () => {
   it("a paused node is suspected and declared dead, and refutes this when it resumes", () => {
     Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.inject(Fault.pause("n2", { for: "30 seconds" }))
         yield* sim.advance("25 seconds")
         assert.strictEqual(yield* statusOf(sim, "n0", "n2"), "Dead")
@@ -410,7 +408,7 @@ describe("the clocks of nodes", () => {
   it("membership works even if clocks are wrong by an hour", () => {
     Simulation.runSync({ nodes: 4 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.inject([
           Fault.clockJump("n1", "1 hour"),
           Fault.clockJump("n2", "-1 hour"),
@@ -430,7 +428,7 @@ describe("link faults", () => {
         yield* sim.observe((event) => {
           if (event._tag === "DatagramDropped") lost.push(`${event.from} ${event.to}`)
         })
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         yield* sim.inject(Fault.link(["n0"], { loss: 1 }, { to: ["n1"], for: "10 seconds" }))
         yield* sim.advance("10 seconds")
         const [a, b] = sim.nodes.map(({ address }) => address)
@@ -444,7 +442,7 @@ describe("link faults", () => {
   it.each([true, false])("a link fault spares the datagrams to its group only with `oneWay` (%s)", (oneWay) => {
     Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
-        yield* formed(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
         const senders = new Set<Address.Address>()
         yield* sim.observe((event) => {
           if (event._tag === "DatagramDropped") senders.add(event.from)

@@ -5,10 +5,11 @@ import * as Exit from "effect/Exit"
 import * as Queue from "effect/Queue"
 import * as Scope from "effect/Scope"
 import * as Socket from "effect/socket/Socket"
+import { reasonOf } from "../../../../../tests/support/failures.ts"
 import * as Latency from "../../../src/Latency.ts"
 import * as SimulatedNetwork from "../../../src/SimulatedNetwork.ts"
 import * as VirtualTime from "../../../src/VirtualTime.ts"
-import { addressOf, cluster, reasonOf } from "./fixture.ts"
+import { addressOf, cluster } from "./fixture.ts"
 
 const [a, b, c] = [addressOf(1), addressOf(2), addressOf(3)]
 

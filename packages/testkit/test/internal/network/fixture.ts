@@ -1,6 +1,4 @@
 import * as Address from "@effect-gossip/core/Address"
-import type { GossipError } from "@effect-gossip/core/Gossip"
-import type { TransportError } from "@effect-gossip/core/Transport"
 import { it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -14,9 +12,6 @@ export const addressOf = (index: number) =>
   Address.makeUnsafe({ host: `10.0.${index >> 8}.${index & 0xff}`, port: 7946 })
 
 export const bytes = (...values: ReadonlyArray<number>) => Uint8Array.from(values)
-
-export const reasonOf = <A, R>(effect: Effect.Effect<A, TransportError | GossipError, R>) =>
-  Effect.map(Effect.flip(effect), (error) => error.reason)
 
 /** Returns the first byte of each datagram that a receiver has received. */
 export const collect = Effect.fnUntraced(function*(receiver: Receiver) {

@@ -5,9 +5,10 @@ import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
+import { reasonOf } from "../../../../../tests/support/failures.ts"
 import { natTimeout } from "../../../src/internal/network/routes.ts"
 import * as SimulatedNetwork from "../../../src/SimulatedNetwork.ts"
-import { addressOf, both, bytes, peer, reasonOf } from "./fixture.ts"
+import { addressOf, both, bytes, peer } from "./fixture.ts"
 
 const ipv6 = (index: number) => Address.fromStringUnsafe(`[fd00::${index}]:7946`)
 

@@ -5,8 +5,6 @@ import * as Fault from "../../../src/Fault.ts"
 import { make } from "../../../src/internal/timeline/model.ts"
 import * as Simulation from "../../../src/Simulation.ts"
 
-const agree = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "10 seconds" })
-
 describe("addresses of nodes", () => {
   it("nodes get addresses from the configured address families", () => {
     Simulation.runSync({
@@ -14,7 +12,7 @@ describe("addresses of nodes", () => {
       addresses: (name) => name === "n2" ? ["IPv6"] : ["IPv6", "IPv4"]
     }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         const [first, , third] = sim.nodes
         assert.deepStrictEqual(first!.addresses.map((address) => address.startsWith("[")), [true, false])
         assert.include((yield* sim.knownMembers("n2")).map(({ address }) => address), first!.address)
@@ -25,16 +23,16 @@ describe("addresses of nodes", () => {
   it("faults still affect a node whose address has changed", () => {
     Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         const before = sim.nodes[2]!.address
         yield* sim.stop("n2")
         yield* sim.start("n2", { address: "new" })
         assert.notStrictEqual(sim.nodes[2]!.address, before)
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         // another node can now use the old address
         yield* sim.stop("n1")
         yield* sim.start("n1", { address: before, id: "other" })
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         assert.deepInclude(sim.nodes[1], { name: "n1", id: "other", address: before })
         const cut = yield* sim.partition(["n2"])
         yield* sim.advance("20 seconds")
@@ -63,9 +61,9 @@ describe("addresses of nodes", () => {
   it("nodes that join later get their addresses automatically", () => {
     Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         yield* sim.join("guest")
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         assert.deepStrictEqual(sim.running(), ["n0", "n1", "guest"])
         assert.isTrue(Address.parts(sim.nodes[2]!.address).host.startsWith("10."))
       }))
@@ -74,7 +72,7 @@ describe("addresses of nodes", () => {
   it("the recorded membership events contain each change once", () => {
     Simulation.runSync({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
-        yield* agree(sim)
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         yield* sim.stop("n1")
         yield* sim.advance("1 second")
         const seen = (yield* sim.events("n0")).flatMap((event) =>

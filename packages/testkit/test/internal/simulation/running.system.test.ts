@@ -1,19 +1,18 @@
 import { Membership } from "@effect-gossip/core/Membership"
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
-import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as KeyValueStore from "effect/persistence/KeyValueStore"
 import * as TestClock from "effect/testing/TestClock"
+import { failureOf } from "../../../../../tests/support/failures.ts"
 import * as Fault from "../../../src/Fault.ts"
 import * as Invariant from "../../../src/Invariant.ts"
 import * as Simulation from "../../../src/Simulation.ts"
 
-const failureOf = (exit: Exit.Exit<unknown, unknown>): string => {
-  assert(Exit.isFailure(exit))
-  const error = Cause.squash(exit.cause)
+const messageOf = (exit: Exit.Exit<unknown, unknown>): string => {
+  const error = failureOf(exit)
   return error instanceof Error ? error.message : String(error)
 }
 
@@ -25,7 +24,7 @@ describe("runs", () => {
       { nodes: 1 },
       (sim) => Effect.andThen(sim.advance("30 minutes"), sim.on("n0", Effect.never))
     )
-    assert.include(failureOf(exit), "has not finished after 3000 s")
+    assert.include(messageOf(exit), "has not finished after 3000 s")
   })
 
   it("`atMost` lets a program wait longer", () => {
@@ -44,7 +43,7 @@ describe("runs", () => {
         { nodes: 2, invariants: [throwing], faults: [Fault.pause("n1", { for: 100 })] },
         (sim) => sim.advance("2 seconds")
       )
-      assert.include(failureOf(exit), `saw ${tag}`)
+      assert.include(messageOf(exit), `saw ${tag}`)
     }
     const exit = Simulation.runSyncExit({ nodes: 1 }, (sim) =>
       Effect.andThen(
@@ -53,7 +52,7 @@ describe("runs", () => {
         }),
         Effect.andThen(sim.crash("n0"), sim.advance("1 second"))
       ))
-    assert.strictEqual(failureOf(exit), "observed")
+    assert.strictEqual(messageOf(exit), "observed")
   })
 
   it.each([
@@ -68,19 +67,19 @@ describe("runs", () => {
       { nodes: 1, layer, faults: [Fault.crash("n0", { at: "1 second", for: "1 second" })] },
       () => Effect.void
     )
-    assert.match(failureOf(exit), message)
+    assert.match(messageOf(exit), message)
   })
 
   it("a run keeps checking the other invariants if one check hangs", () => {
     const waiting = Invariant.always("waits", () => Effect.never)
     assert.include(
-      failureOf(
+      messageOf(
         Simulation.runSyncExit({ nodes: 1, invariants: [waiting, failing] }, (sim) => sim.advance("5 seconds"))
       ),
       "invariant \"bad\" is violated after 0.1 s"
     )
     assert.match(
-      failureOf(Simulation.runSyncExit({ nodes: 1, invariants: [waiting] }, (sim) => sim.advance("5 seconds"))),
+      messageOf(Simulation.runSyncExit({ nodes: 1, invariants: [waiting] }, (sim) => sim.advance("5 seconds"))),
       /invariant "waits" is violated after 6 s: its check has not finished after 5900 ms/
     )
   })
@@ -88,7 +87,7 @@ describe("runs", () => {
   it("a run checks all invariants at the end of the run, even if the interval between checks is longer than the run", () => {
     const eventually = Invariant.eventually("in the end", { within: "90 seconds" }, () => Effect.fail("it does not"))
     assert.include(
-      failureOf(
+      messageOf(
         Simulation.runSyncExit({ nodes: 1, invariants: [eventually], checkEvery: "1 minute" }, () => Effect.void)
       ),
       "\"in the end\" is violated"
@@ -108,7 +107,7 @@ describe("runs", () => {
         yield* sim.note("still here")
         yield* sim.advance("1 second")
       }))
-    assert.match(failureOf(exit), /invariant "asks n1" is violated after 0\.[3-5]\d* s: node n1 is not running/)
+    assert.match(messageOf(exit), /invariant "asks n1" is violated after 0\.[3-5]\d* s: node n1 is not running/)
   })
 
   it("faults at time 0 are active before the nodes start", () => {
@@ -117,7 +116,7 @@ describe("runs", () => {
       { nodes: 1, layer: reading, faults: [Fault.disk("n0", { reads: 1 })] },
       () => Effect.void
     )
-    assert.include(failureOf(exit), "n0 could not start")
+    assert.include(messageOf(exit), "n0 could not start")
   })
 
   it("a run continues until all faults have ended, including faults that the program injects", () => {
@@ -151,7 +150,7 @@ describe("runs", () => {
           return yield* Effect.fail(new Error("the real failure"))
         })
     )
-    assert.strictEqual(failureOf(exit), "the real failure")
+    assert.strictEqual(messageOf(exit), "the real failure")
   })
 
   it("a run refuses invalid options", () => {
@@ -162,7 +161,7 @@ describe("runs", () => {
       return result.problem
     }
     const refused = (options: object) =>
-      failureOf(Simulation.runSyncExit({ nodes: 2, ...options }, (sim) => sim.advance("1 second")))
+      messageOf(Simulation.runSyncExit({ nodes: 2, ...options }, (sim) => sim.advance("1 second")))
     for (const nodes of [0, -1, NaN, 1.5, [], ["a", "a"], [""]]) assert.match(refused({ nodes }), /^option nodes: /)
     assert.match(refused({ seed: NaN }), /^option seed: /)
     assert.match(refused({ checkEvery: 0 }), /^option checkEvery: /)

@@ -3,8 +3,9 @@ import { Readiness } from "@effect-gossip/core/Readiness"
 import { Status } from "@effect-gossip/core/Status"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import { assert, describe, it } from "@effect/vitest"
-import { Context, Effect, Layer, Logger, Redacted, References, type Scope } from "effect"
+import { Context, Effect, Layer, Redacted, References, type Scope } from "effect"
 import { SqlClient, Statement } from "effect/sql"
+import { logTo } from "../../../../../../tests/support/logs.ts"
 import * as PgBouncer from "../../../../../tests/servers/pgbouncer.ts"
 import * as Postgres from "../../../../../tests/servers/postgres.ts"
 import * as Relay from "../../../../../tests/servers/relay.ts"
@@ -156,7 +157,6 @@ describe.skipIf(PgBouncer.isSkipped)("pools", { concurrent: true, timeout: 120_0
     const title = `a change to transaction mode stops the entities until it is undone: ${names.join(" and ")}`
     it.live(title, () => {
       const errors: Array<string> = []
-      const logger = Logger.make(({ logLevel, message }) => logLevel === "Error" && errors.push(String(message)))
       return Effect.gen(function*() {
         const { direct, pooler, url } = yield* start({ pool_mode: "session" })
         const cluster = makeCluster()
@@ -193,7 +193,7 @@ describe.skipIf(PgBouncer.isSkipped)("pools", { concurrent: true, timeout: 120_0
         assert.isFalse(yield* onA(hasProblem))
         assert.isTrue(yield* onA(isReady))
         assert.isEmpty(cluster.doubles)
-      }).pipe(Effect.scoped, Effect.provide(Logger.layer([logger])))
+      }).pipe(Effect.scoped, Effect.provide(logTo(errors, "Error")))
     })
   }
 })

@@ -1,8 +1,9 @@
 import * as PgClient from "@effect/sql-pg/PgClient"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Redacted } from "effect"
+import { Effect, Layer, Redacted } from "effect"
 import { RunnerAddress, ShardId, ShardingConfig, SqlRunnerStorage } from "effect/cluster"
 import { SqlClient } from "effect/sql"
+import { logTo } from "../../../../../../tests/support/logs.ts"
 import * as Postgres from "../../../../../tests/servers/postgres.ts"
 import * as PostgresUnlocks from "../../../../src/internal/shards/database/postgresUnlocks.ts"
 import { layer } from "./application.ts"
@@ -53,7 +54,7 @@ it.live.skipIf(Postgres.isSkipped)(
       const url = yield* (yield* Postgres.start).create("cluster")
       yield* Effect.provide(changeKeys, PgClient.layer({ url: Redacted.make(url) }))
       const lines: Array<string> = []
-      const logger = Logger.layer([Logger.make(({ message }) => lines.push(`${message}`))])
+      const logger = logTo(lines)
       const warnings = () => lines.filter((line) => /has changed the keys .*Install Effect ~4\./.test(line))
       yield* Layer.build(Layer.provide(layer({ name: "a", url, seeds: [], work: () => Effect.void }), logger))
       yield* Effect.timeout(until(Effect.sync(() => warnings().length > 0)), "30 seconds")

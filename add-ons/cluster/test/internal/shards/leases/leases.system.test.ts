@@ -5,9 +5,10 @@ import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Context, Effect, Exit, Fiber, Layer, Logger, Redacted, Schema, Stream } from "effect"
+import { Context, Effect, Exit, Fiber, Layer, Redacted, Schema, Stream } from "effect"
 import { Entity, Sharding, Snowflake } from "effect/cluster"
 import { Rpc } from "effect/rpc"
+import { logTo } from "../../../../../../tests/support/logs.ts"
 import * as ClusterTest from "../../../../src/ClusterTest.ts"
 import * as GossipCluster from "../../../../src/GossipCluster.ts"
 import { shardsWithoutOwner } from "../../../../src/internal/status/unownedShards.ts"
@@ -16,7 +17,7 @@ import { cluster, visitAll } from "../../../support/rooms.ts"
 /** The nodes at which handlers have started, and the warnings of all nodes. */
 class Log extends Context.Service<Log, { starts: Array<string>; warnings: Array<string> }>()("test/Log") {
   static readonly layer = Layer.unwrap(
-    Effect.map(Log, ({ warnings }) => Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))]))
+    Effect.map(Log, ({ warnings }) => logTo(warnings))
   ).pipe(Layer.provideMerge(Simulation.shared(Layer.sync(Log, () => ({ starts: [], warnings: [] })))))
 }
 
@@ -130,8 +131,8 @@ it.simulation("a call runs again after a reset of its connection", options, (sim
   }))
 
 it("a call waits while its link is missing, and the caller logs the link", () => {
-  let log = ""
-  const parts = Logger.layer([Logger.make(({ message }) => log += String(message))])
+  const lines: Array<string> = []
+  const parts = logTo(lines)
   Simulation.runSync({ ...options, nodes: 3, parts }, (sim) =>
     Effect.gen(function*() {
       const { host, other, starts } = yield* started(sim)
@@ -139,7 +140,7 @@ it("a call waits while its link is missing, and the caller logs the link", () =>
       const call = yield* Effect.forkChild(sim.on(other, Effect.timeout(work(0), "30 seconds")))
       yield* sim.advance("14 seconds")
       assert.isUndefined(call.pollUnsafe())
-      assert.include(log, `calls from ${other} do not reach the member ${host}`)
+      assert.include(lines.join("\n"), `calls from ${other} do not reach the member ${host}`)
       assert.strictEqual(yield* Fiber.join(call), host)
       assert.deepStrictEqual(starts, [host])
     }))

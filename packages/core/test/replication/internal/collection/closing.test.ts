@@ -3,6 +3,7 @@ import { GCounter } from "@effect-gossip/core/Crdt"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Fiber, Latch, Layer, Schema, Stream } from "effect"
+import { reasonTagOf } from "../../../../../../tests/support/failures.ts"
 
 class Revoked extends ReplicatedMap.Service<Revoked>()("app/Revoked", { key: Schema.String, value: Schema.Boolean }) {}
 class Visits extends ReplicatedCrdt.Service<Visits>()("app/Visits", { crdt: GCounter }) {}
@@ -37,8 +38,8 @@ it.simulation("a read of a closed CRDT or presence fails", cluster, (sim) =>
     const visits = yield* sim.on("n0", Visits.use((visits) => Effect.as(visits.awaitSynced, visits)))
     const online = yield* sim.on("n0", Online.use((online) => Effect.as(online.awaitSynced, online)))
     yield* sim.stop("n0")
-    assert.strictEqual((yield* Effect.flip(visits.value)).reason._tag, "CollectionClosed")
-    assert.strictEqual((yield* Effect.flip(online.entries)).reason._tag, "CollectionClosed")
+    assert.strictEqual(yield* reasonTagOf(visits.value), "CollectionClosed")
+    assert.strictEqual(yield* reasonTagOf(online.entries), "CollectionClosed")
   }))
 
 it.simulation(

@@ -9,6 +9,7 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
+import { reasonTagOf } from "../../../../../../tests/support/failures.ts"
 import * as GossipMetrics from "../../../../src/internal/reporting/metrics.ts"
 import * as ReplicaStore from "../../../../src/replication/ReplicaStore.ts"
 import * as ReplicatedMap from "../../../../src/replication/ReplicatedMap.ts"
@@ -56,9 +57,6 @@ const actionsOf = Effect.fnUntraced(function*(sim: Simulation.Simulation<never>)
     restarts: () => sim.count("n0", GossipMetrics.restarts)
   }
 })
-
-const failureOf = <A>(write: Effect.Effect<A, { readonly reason: { readonly _tag: string } }>) =>
-  Effect.match(write, { onSuccess: () => "none", onFailure: ({ reason }) => reason._tag })
 
 describe("a collection", () => {
   it("takes reads and writes once it has loaded", () =>
@@ -115,7 +113,7 @@ describe("a collection", () => {
       const numbers = yield* Effect.tap(openWithEntry, (numbers) => numbers.delete(1))
       yield* sim.stop("n1")
       yield* defect
-      const write = yield* Effect.forkScoped(failureOf(numbers.set(2, 2)))
+      const write = yield* Effect.forkScoped(reasonTagOf(numbers.set(2, 2)))
       yield* sim.advance("10 millis")
       yield* close
       assert.strictEqual(yield* Fiber.join(write), "CollectionClosed")
@@ -132,7 +130,7 @@ describe("a collection", () => {
         yield* sim.advance("100 millis")
         if (hasDefect) yield* Effect.andThen(defect, sim.advance("2 seconds"))
         assert.isUndefined(closing.pollUnsafe())
-        assert.strictEqual(yield* failureOf(numbers.set(2, 2)), "CollectionClosed")
+        assert.strictEqual(yield* reasonTagOf(numbers.set(2, 2)), "CollectionClosed")
         assert.deepStrictEqual(yield* numbers.entries, [[1, 1]])
       }))
   )
@@ -142,7 +140,7 @@ describe("a collection", () => {
       const numbers = yield* openWithEntry
       yield* close
       yield* Effect.andThen(defect, sim.advance("5 seconds"))
-      assert.strictEqual(yield* failureOf(numbers.set(2, 2)), "CollectionClosed")
-      assert.strictEqual(yield* failureOf(numbers.entries), "CollectionClosed")
+      assert.strictEqual(yield* reasonTagOf(numbers.set(2, 2)), "CollectionClosed")
+      assert.strictEqual(yield* reasonTagOf(numbers.entries), "CollectionClosed")
     })))
 })

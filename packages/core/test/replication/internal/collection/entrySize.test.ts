@@ -1,14 +1,12 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import * as Cause from "effect/Cause"
-import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as Crdt from "../../../../src/crdt/Crdt.ts"
 import * as Presence from "../../../../src/presence/Presence.ts"
 import * as ReplicatedCrdt from "../../../../src/replication/ReplicatedCrdt.ts"
 import * as ReplicatedMap from "../../../../src/replication/ReplicatedMap.ts"
+import { startErrorOf } from "../../../support/optionRanges.ts"
 
 const entry = { key: Schema.String, value: Schema.Int }
 const small = 16 * 1024
@@ -18,12 +16,6 @@ class Visits extends ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: Crd
 class Online extends Presence.Service<Online>()("test/Online", entry) {}
 
 type Collection = Layer.Layer<never, { readonly message: string }, Simulation.Services>
-
-/** Starts a node with a collection. Returns the error, or `undefined` if the node has started. */
-const errorOf = (layer: Collection, gossip: Simulation.Options["gossip"]): string | undefined => {
-  const exit = Simulation.runSyncExit({ nodes: 1, gossip, layer }, () => Effect.void)
-  return Exit.isFailure(exit) ? String(Cause.squash(exit.cause)) : undefined
-}
 
 const optionsIn = (error = "") => [...error.matchAll(/max\w+/g)].map(([option]) => option)
 
@@ -36,7 +28,7 @@ describe("if the largest entry does not fit into a message", () => {
   it.each(collections)(
     "%s names its limits, and only those options of the node that are too low",
     (_, layer, limits) => {
-      const named = (gossip: Simulation.Options["gossip"]) => optionsIn(errorOf(layer, gossip))
+      const named = (gossip: Simulation.Options["gossip"]) => optionsIn(startErrorOf({ layer, gossip }))
       assert.deepStrictEqual(named({ maxRequestSize: small }), [...limits, "maxRequestSize"])
       assert.deepStrictEqual(named({ replication: { maxChunkSize: small } }), [...limits, "maxChunkSize"])
       const bothTooLow = { maxRequestSize: small, replication: { maxChunkSize: 2 * small } }
@@ -45,14 +37,14 @@ describe("if the largest entry does not fit into a message", () => {
   )
 
   it("a map names the lowest size with which it opens", () => {
-    const errorWith = (maxRequestSize: number) => errorOf(Prices.layer, { maxRequestSize })
+    const errorWith = (maxRequestSize: number) => startErrorOf({ layer: Prices.layer, gossip: { maxRequestSize } })
     const advised = Number(errorWith(small)?.match(/at least (\d+)/)?.[1])
     assert.isUndefined(errorWith(advised))
     assert.isDefined(errorWith(advised - 1))
   })
 
   it("presence names its limits and the option of the node", () => {
-    const error = errorOf(Online.layer, { maxRequestSize: small })
+    const error = startErrorOf({ layer: Online.layer, gossip: { maxRequestSize: small } })
     assert.deepStrictEqual(optionsIn(error), ["maxKeySize", "maxValueSize", "maxRequestSize"])
   })
 })

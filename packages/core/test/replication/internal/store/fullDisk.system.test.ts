@@ -5,8 +5,9 @@
 import { ReplicaStore } from "@effect-gossip/core"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
-import { Effect, FileSystem, Logger, PlatformError } from "effect"
+import { Effect, FileSystem, PlatformError } from "effect"
 import * as Fs from "node:fs"
+import { logTo } from "../../../../../../tests/support/logs.ts"
 
 const full = PlatformError.systemError({
   _tag: "Unknown",
@@ -54,7 +55,7 @@ const smallDisk = Effect.gen(function*() {
     /** Opens the store, uses it, and closes it, as one process would. */
     run: <A>(use: (store: ReplicaStore.CollectionStore) => Effect.Effect<A>) =>
       Effect.scoped(Effect.flatMap(store.open("notes"), use)).pipe(
-        Effect.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+        Effect.provide(logTo(lines))
       )
   }
 }).pipe(Effect.provide(NodeServices.layer))

@@ -2,8 +2,9 @@ import { Gossip, ReplicatedMap, Topic } from "@effect-gossip/core"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Option, Schema, type Scope, Stream } from "effect"
+import { Effect, Layer, Option, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
+import { logTo } from "../../../../../../tests/support/logs.ts"
 import { layerKeyFile, type Mode, newKey, oldKey } from "./sealing.ts"
 
 class Load extends Topic.Service<Load>()("test/Load", { payload: Schema.Uint8Array }) {}
@@ -41,15 +42,13 @@ const test = <E>(
       parts: ({ name }) =>
         setup.mode === "plain" ? Layer.empty : layerKeyFile(() => setup.files[name] ?? oldKey, setup.mode),
       layer: Layer.mergeAll(Load.layer, Data.layer, layerCalls)
-    }, (sim) => Effect.andThen(agree(sim), Effect.gen(() => program(sim, setup))))
+    }, (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "5 seconds" }), Effect.gen(() => program(sim, setup))))
   })
-
-const agree = (sim: Cluster) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
 const restart = (sim: Cluster, name: string) => Effect.gen(function*() {
   yield* sim.stop(name)
   yield* sim.start(name)
-  yield* agree(sim)
+  yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
 })
 
 /**
@@ -126,16 +125,16 @@ describe("a sealed cluster", () => {
   })
 
   it("makes both sides warn about the cluster key if the seed has none", () => {
-    let log = ""
-    const logger = Logger.layer([Logger.make(({ message }) => log += String(message))])
+    const lines: Array<string> = []
+    const logger = logTo(lines)
     Simulation.runSync({
       nodes: 2,
       gossip: { seeds: ["n0"] },
       minimumLogLevel: "Warn",
       parts: ({ name }) => name === "n0" ? logger : Layer.merge(logger, layerKeyFile(() => oldKey))
     }, (sim) => sim.advance("1 second"))
-    assert.include(log, "this node has no cluster key")
-    assert.include(log, "the peer has no cluster key")
+    assert.include(lines.join("\n"), "this node has no cluster key")
+    assert.include(lines.join("\n"), "the peer has no cluster key")
   })
 
   test("does not take over the wrong key of one node, and heals", function*(sim, { files }) {

@@ -2,6 +2,7 @@ import { Cipher } from "@effect-gossip/core/Cipher"
 import { cipher } from "@effect-gossip/core/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
 import { Bytes, Effect, Fiber } from "effect"
+import { reasonOf, reasonTagOf } from "../../../../../../tests/support/failures.ts"
 import { ByteQueue } from "../../../../src/internal/collections/byteQueue.ts"
 import { derive, makeKey } from "../../../../src/transport/internal/sealing/clusterKeys.ts"
 import { CipherState } from "../../../../src/transport/internal/sealing/noise.ts"
@@ -47,7 +48,7 @@ const flip = (bytes: Uint8Array, index: number) => bytes.with(index, bytes.at(in
 describe("a handshake", () => {
   test("with a wrong key warns on both sides, and names the key", function*() {
     const [client, server] = yield* Effect.all([start(0), start(1, newKey)])
-    assert.strictEqual((yield* Effect.flip(connect(client, server))).reason._tag, "NotAuthenticated")
+    assert.strictEqual(yield* reasonTagOf(connect(client, server)), "NotAuthenticated")
     for (const { accepted, refusals, warnings } of [client, server]) {
       assert.deepStrictEqual([accepted, refusals], [[], ["UnknownKey"]])
       assert.match(warnings[0]!, /key 76bf.*Give all nodes the same keys/)
@@ -97,8 +98,8 @@ describe("a handshake", () => {
     const keyPair = () => ({ publicKey: new Uint8Array(32), sharedSecret: () => new Uint8Array(32) })
     const weak = yield* Effect.provideService(start(0), Cipher, { ...cipher, keyPair })
     const node = yield* Effect.provideService(start(1), Cipher, cipher)
-    assert.strictEqual((yield* Effect.flip(connect(weak, node))).reason._tag, "Refused")
-    assert.strictEqual((yield* Effect.flip(connect(node, weak))).reason._tag, "NotAuthenticated")
+    assert.strictEqual(yield* reasonTagOf(connect(weak, node)), "Refused")
+    assert.strictEqual(yield* reasonTagOf(connect(node, weak)), "NotAuthenticated")
     assert.deepStrictEqual(node.refusals, ["BadSeal", "BadSeal"])
   })
 
@@ -131,7 +132,7 @@ describe("a handshake", () => {
       const { accepted, attacker, client, connecting, toClient, toServer } = yield* intercept("send")
       yield* toServer.write(toClient.bytes())
       yield* toClient.write(forge(toServer.bytes()))
-      assert.strictEqual((yield* Effect.flip(Fiber.join(connecting))).reason._tag, "NotAuthenticated")
+      assert.strictEqual(yield* reasonTagOf(Fiber.join(connecting)), "NotAuthenticated")
       assert.deepStrictEqual([client.refusals, toClient.code], [[reason], 1000])
       yield* Effect.forkScoped(connect(client, attacker))
       yield* settle
@@ -240,7 +241,7 @@ describe("a change of keys", () => {
     )
     const { pull } = yield* (yield* client.connect(server.address)).reader
     yield* client.setKeys(newKey)
-    assert.include((yield* Effect.flip(pull)).reason, { code: 1006 })
+    assert.include(yield* reasonOf(pull), { code: 1006 })
   })
 
   test("does not warn about a closed connection", function*() {
