@@ -1,5 +1,6 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { assert, describe, it } from "@effect/vitest"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert, describe } from "@effect/vitest"
 import { type Cause, Deferred, Effect, Layer, Queue, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import type { RpcClientError } from "effect/rpc/RpcClientError"
@@ -193,4 +194,22 @@ it.each(["n0", "n1"])(
     assert.include(error.message, `the member "${id}" was not called: it has no server for this endpoint`)
     assert.include(error.message, "`MemberRpc.layerServer`")
   }
+)
+
+const PingApi = RpcGroup.make(Rpc.make("Ping"), Rpc.make("Lines", { success: Schema.String, stream: true }))
+const PingHandlers = PingApi.toLayer({ Ping: () => Effect.void, Lines: () => Stream.empty })
+
+it.simulation(
+  "a call on a closed client says that it has not run",
+  { nodes: 2, layer: Layer.provide(MemberRpc.layerServer(PingApi), PingHandlers) },
+  (sim) =>
+    Effect.gen(function*() {
+      yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+      const closed = yield* sim.on("n0", Effect.scoped(MemberRpc.client(PingApi)))
+      for (const call of [closed.to("n1").Ping(), Stream.runDrain(closed.to("n1").Lines())]) {
+        const error = yield* sim.on("n0", Effect.flip(call))
+        assert.strictEqual(error.reason._tag, "SocketOpenError")
+        assert.include(error.message, "was not called: the client was closed")
+      }
+    })
 )

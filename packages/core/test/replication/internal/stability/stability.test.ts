@@ -1,4 +1,8 @@
-import { assert, describe, it } from "@effect/vitest"
+import { ReplicatedCrdt } from "@effect-gossip/core"
+import { GCounter, PNCounter } from "@effect-gossip/core/Crdt"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert, describe } from "@effect/vitest"
+import { Context, Effect, Layer } from "effect"
 import { packMetadata } from "../../../../src/replication/internal/collection/encoding.ts"
 import { maxReplicas, replicaId, VersionVector } from "../../../../src/replication/internal/versions/versionVector.ts"
 import { scaled } from "../../../support/scale.ts"
@@ -245,3 +249,26 @@ describe("stability", () => {
     assert.deepStrictEqual(told.lacking.map(({ node }) => node), [1, 2, 3, 4, 5, 6, 7, 8].map(nameOf))
   })
 })
+
+class Growing extends ReplicatedCrdt.Service<Growing>()("app/Count", { crdt: GCounter }) {}
+/** Another release uses the same name for another kind of counter. */
+class TwoWay extends ReplicatedCrdt.Service<TwoWay>()("app/Count", { crdt: PNCounter }) {}
+
+it.simulation(
+  "a write is not stable if a member has refused it as malformed",
+  { nodes: 2 },
+  (sim) =>
+    Effect.gen(function*() {
+      const writer = yield* sim.on("n0", Layer.build(Growing.layer))
+      const member = yield* sim.on("n1", Layer.build(TwoWay.layer))
+      yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+      const write = Effect.gen(function*() {
+        const count = yield* Growing
+        const version = yield* Effect.flatMap(count.update(GCounter.increment), Effect.fromOption)
+        return yield* Effect.isSuccess(count.awaitStable(version, { timeout: "5 seconds" }))
+      })
+      const isStable = yield* sim.on("n0", Effect.provide(write, writer))
+      const atMember = yield* sim.on("n1", Context.get(member, TwoWay).value)
+      assert.deepStrictEqual({ isStable, atMember }, { isStable: false, atMember: 0 })
+    })
+)
