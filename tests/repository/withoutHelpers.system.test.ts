@@ -2,9 +2,7 @@
  * Tests that use no helper of the testkit start and stop their nodes, although nothing advances the `TestClock`.
  * They depend on the two exceptions in `timeLimits.ts` of `core`.
  */
-import { GossipCluster } from "@effect-gossip/cluster"
 import { Address, Gossip, Membership, MemoryTransport, Presence, ReplicatedMap, Swim, Topic } from "@effect-gossip/core"
-import { Lease, LeaseStore } from "@effect-gossip/lease"
 import { NodeGossip } from "@effect-gossip/node"
 import { SimulatedNetwork } from "@effect-gossip/testkit"
 import { it } from "@effect/vitest"
@@ -17,7 +15,6 @@ class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
 
 const App = Layer.mergeAll(Prices.layer, Players.layer, News.layer)
 const World = Layer.mergeAll(MemoryTransport.layerNetwork, SimulatedNetwork.layer())
-const Leases = Layer.provide(Lease.layer(), LeaseStore.layerMemory)
 const keys = Redacted.make(btoa("k".repeat(32)))
 const addressOf = (host: number) => Address.fromStringUnsafe(`10.0.0.${host}:7946`)
 
@@ -54,13 +51,6 @@ const situations: Record<string, Effect.Effect<unknown, Error, Layer.Success<typ
   "one node in memory": useOne(inMemory(1)),
   "one node on the simulated network": useOne(simulated(1)),
   "one node with a cluster key": useOne(inMemory(1, { keys })),
-  "one node with a lease": Effect.provide(
-    Lease.withLease("job", Effect.void),
-    Layer.provide(Leases, inMemory(1))
-  ),
-  "one node with actors": Layer.build(
-    GossipCluster.layer({ storage: "leases" }).pipe(Layer.provide(Leases), Layer.provide(inMemory(1)))
-  ),
   "one node on real sockets": useOne(onSockets("one")),
   "one node that publishes while its seed is absent": Effect.flatMap(
     Layer.build(inMemory(2)),

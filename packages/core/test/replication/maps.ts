@@ -1,5 +1,5 @@
 /** Two maps on simulated nodes, for the tests of `ReplicatedMap`. */
-import * as Simulation from "@effect-gossip/testkit/Simulation"
+import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -41,8 +41,9 @@ const check = (frame: Uint8Array, { dropped, encoded, messages }: Frame.Decoded<
   ) assert.fail(`${frame} gives ${messages.length} messages and drops ${dropped}`)
 }
 
-// oxlint-disable-next-line no-restricted-globals -- measures wall time
-const wallTime = () => performance.now()
+/** The CPU time of this thread, in milliseconds. Unlike the wall clock, it leaves out the waits of a busy machine. */
+// oxlint-disable-next-line no-restricted-globals -- measures CPU time
+const cpuTime = () => process.threadCpuUsage().user / 1000
 
 describe("Frame", () => {
   it.prop(
@@ -222,9 +223,9 @@ describe("hostile frames", () => {
       for (let i = 0; i < frames; i++) {
         const frame = kinds[i % kinds.length]!()
         const copy = frame.slice()
-        const start = wallTime()
+        const start = cpuTime()
         const decoded = Frame.decode(frame)
-        longest = Math.max(longest, wallTime() - start)
+        longest = Math.max(longest, cpuTime() - start)
         check(frame, decoded)
         decodedMessages += decoded.messages.length
         drops += decoded.dropped.length
@@ -233,7 +234,7 @@ describe("hostile frames", () => {
       // check the test itself: some messages must have been decoded, and some dropped
       assert.isAbove(decodedMessages, frames / 10)
       assert.isAbove(drops, frames / 2)
-      // allow a few slow frames, because garbage collection and other processes can cause a delay
+      // allow a few slow frames, because garbage collection can cause a delay
       assert.isBelow(longest, 2000)
     }))
 
@@ -277,7 +278,7 @@ describe("hostile frames", () => {
       [0x80, 0x80, 0x80, 0x80, 0x01],
       [0xff, 0xff, 0xff, 0xff, 0x0f]
     ]
-    const start = wallTime()
+    const start = cpuTime()
     // replace each byte, one after another, by a length that is too large
     for (let at = 0; at < Math.min(bytes.length, 120); at++) {
       for (const length of lengths) {
@@ -291,7 +292,7 @@ describe("hostile frames", () => {
         check(frame, Frame.decode(frame))
       }
     }
-    assert.isBelow(wallTime() - start, 1000)
+    assert.isBelow(cpuTime() - start, 1000)
   })
 
   it("a hostile frame is decoded within seconds even if it has the maximum size", () => {
@@ -309,9 +310,9 @@ describe("hostile frames", () => {
     ]
     for (const body of bodies) {
       const frame = Frame.assemble(cluster, [body])
-      const start = wallTime()
+      const start = cpuTime()
       check(frame, Frame.decode(frame))
-      assert.isBelow(wallTime() - start, 5000)
+      assert.isBelow(cpuTime() - start, 5000)
     }
   })
 

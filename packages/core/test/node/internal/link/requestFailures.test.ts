@@ -25,9 +25,9 @@ const echo = Protocol.make({
 
 const attach = LocalNode.use((node) => node.attach(echo))
 
-/** Sends requests from n0 to n1 in one step, and returns the tags of their failures. */
-const failuresOf = ({ count = 1, isCutOff = false, isServed = true, text = "hello" }) => {
-  const tags: Array<Protocol.RequestFailure["_tag"]> = []
+/** Sends requests from n0 to n1 in one step, and returns the tags of their failures or responses. */
+const outcomesOf = ({ count = 1, isCutOff = false, isServed = true, text = "hello" }) => {
+  const tags: Array<string> = []
   Simulation.runSync({ nodes: 2 }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -35,7 +35,9 @@ const failuresOf = ({ count = 1, isCutOff = false, isServed = true, text = "hell
       const { ask } = yield* sim.on("n0", attach)
       if (isCutOff) yield* sim.partition(["n1"])
       yield* ask((machine) => {
-        for (let i = 0; i < count; i++) machine.request(text, (_, failure) => failure && tags.push(failure._tag))
+        for (let i = 0; i < count; i++) {
+          machine.request(text, (response, failure) => tags.push((failure ?? response)!._tag))
+        }
       })
       yield* sim.advance("1 minute")
     }))
@@ -44,30 +46,30 @@ const failuresOf = ({ count = 1, isCutOff = false, isServed = true, text = "hell
 
 describe("a request", () => {
   it("can have a tagged error as its response, although that is also an effect", () => {
-    assert.deepStrictEqual(failuresOf({ text: "busy" }), [])
+    assert.deepStrictEqual(outcomesOf({ text: "busy" }), ["echo/Busy"])
   })
 
   it("fails with NotServed if the peer lacks the protocol", () => {
-    assert.deepStrictEqual(failuresOf({ isServed: false }), ["NotServed"])
+    assert.deepStrictEqual(outcomesOf({ isServed: false }), ["NotServed"])
   })
 
   it("fails with Refused if `respond` returns nothing", () => {
-    assert.deepStrictEqual(failuresOf({ text: "refuse" }), ["Refused"])
+    assert.deepStrictEqual(outcomesOf({ text: "refuse" }), ["Refused"])
   })
 
   it("fails with TooLarge if it exceeds 4 MiB", () => {
-    assert.deepStrictEqual(failuresOf({ text: "x".repeat(4 * 1024 * 1024) }), ["TooLarge"])
+    assert.deepStrictEqual(outcomesOf({ text: "x".repeat(4 * 1024 * 1024) }), ["TooLarge"])
   })
 
   it("fails with Overloaded if 128 others are open", () => {
-    assert.deepStrictEqual(failuresOf({ count: 129 }), ["Overloaded"])
+    assert.deepStrictEqual(outcomesOf({ count: 129 }), ["Overloaded", ...Array(128).fill("echo/Text")])
   })
 
   it("fails with Unanswered if the peer is cut off", () => {
-    assert.deepStrictEqual(failuresOf({ isCutOff: true }), ["Unanswered"])
+    assert.deepStrictEqual(outcomesOf({ isCutOff: true }), ["Unanswered"])
   })
 
   it("is a defect that names its tag if it breaks its schema", () => {
-    assert.throws(() => failuresOf({ text: "" }), /the message echo\/Text does not match its schema/)
+    assert.throws(() => outcomesOf({ text: "" }), /the message echo\/Text does not match its schema/)
   })
 })

@@ -1,4 +1,4 @@
-import * as Simulation from "@effect-gossip/testkit/Simulation"
+import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
