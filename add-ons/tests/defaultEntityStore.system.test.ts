@@ -10,7 +10,7 @@ import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
-import { logTo } from "../../tests/support/logs.ts"
+import { logTo } from "../../packages/core/test/support/logs.ts"
 
 const counter = (type: string) => {
   const entity = Entity.make(type, [Rpc.make("Add", { success: Schema.Int })])

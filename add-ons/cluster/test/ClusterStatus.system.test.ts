@@ -4,7 +4,7 @@ import { AddOns } from "@effect-gossip/dashboard/internal"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Logger } from "effect"
-import { logFormattedTo } from "../../../tests/support/logs.ts"
+import { logFormattedTo } from "../../../packages/core/test/support/logs.ts"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import { cluster, type Sim, visitAll } from "./support/rooms.ts"
 

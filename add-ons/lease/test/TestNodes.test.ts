@@ -4,7 +4,7 @@ import * as TestNodes from "@effect-gossip/testkit/TestNodes"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, DateTime, Effect, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { logTo } from "../../../tests/support/logs.ts"
+import { logTo } from "../../../packages/core/test/support/logs.ts"
 
 class Prices extends ReplicatedMap.Service<Prices>()("test/Prices", { key: Schema.String, value: Schema.Int }) {}
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}

@@ -5,7 +5,7 @@ import { ConfigProvider, Context, Effect, Exit, Layer, Scope } from "effect"
 import * as Fs from "node:fs"
 import * as Os from "node:os"
 import * as Path from "node:path"
-import { logTo } from "../../../tests/support/logs.ts"
+import { logTo } from "../../core/test/support/logs.ts"
 
 export const temporaryDirectory = Effect.acquireRelease(
   Effect.sync(() => Fs.mkdtempSync(Path.join(Os.tmpdir(), "effect-gossip-node-"))),

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
-import { reasonTagOf } from "../../../tests/support/failures.ts"
+import { reasonTagOf } from "../../core/test/support/failures.ts"
 import * as SimulatedNetwork from "../src/SimulatedNetwork.ts"
 import * as VirtualTime from "../src/VirtualTime.ts"
 import { addressOf, both, bytes, cluster, pair, peer } from "./internal/network/fixture.ts"

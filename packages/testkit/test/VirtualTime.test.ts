@@ -12,7 +12,7 @@ import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as TestClock from "effect/testing/TestClock"
-import { failureOf } from "../../../tests/support/failures.ts"
+import { failureOf } from "../../core/test/support/failures.ts"
 import * as VirtualTime from "../src/VirtualTime.ts"
 
 /** 2026-01-01T00:00:00Z */

@@ -13,7 +13,7 @@ import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
-import { reasonTagOf } from "../../../tests/support/failures.ts"
+import { reasonTagOf } from "../../core/test/support/failures.ts"
 import { echo, roundTrip } from "../../testkit/src/internal/transportSuite/ends.ts"
 import { bytes, connect, eventually, freeAddress, listen, open, portOf } from "./utils.ts"
 

@@ -13,7 +13,7 @@ import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as ManagedRuntime from "effect/ManagedRuntime"
 import * as TestClock from "effect/testing/TestClock"
-import { logTo } from "../../../../tests/support/logs.ts"
+import { logTo } from "../../../../packages/core/test/support/logs.ts"
 
 /** Advances the clock in small steps, so that promises can settle in between. */
 const advance = Effect.fnUntraced(function*(millis: number) {

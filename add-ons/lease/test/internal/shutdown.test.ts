@@ -10,7 +10,7 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
-import { logTo } from "../../../../tests/support/logs.ts"
+import { logTo } from "../../../../packages/core/test/support/logs.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease>
 

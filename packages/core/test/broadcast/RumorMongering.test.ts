@@ -1,10 +1,10 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { reasonOf } from "../../../../tests/support/failures.ts"
 import { Broadcast } from "../../src/broadcast/Broadcast.ts"
 import * as RumorMongering from "../../src/broadcast/RumorMongering.ts"
 import { Strategy } from "../../src/broadcast/Strategy.ts"
+import { reasonOf } from "../support/failures.ts"
 import { post, runPair } from "./pair.ts"
 
 describe("RumorMongering", () => {

@@ -3,8 +3,8 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Logger, Scope } from "effect"
 import { KeyValueStore } from "effect/persistence"
 import { TestClock } from "effect/testing"
-import { logTo } from "../../../../tests/support/logs.ts"
 import { Carts, fill, keyOf, protocols, schemas, size } from "../support/deploys.ts"
+import { logTo } from "../support/logs.ts"
 
 class Online extends Presence.Service<Online>()("test/Online", schemas) {}
 

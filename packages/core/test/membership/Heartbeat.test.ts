@@ -4,8 +4,8 @@ import * as ConfigProvider from "effect/ConfigProvider"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { reasonOf } from "../../../../tests/support/failures.ts"
 import * as Heartbeat from "../../src/membership/Heartbeat.ts"
+import { reasonOf } from "../support/failures.ts"
 
 const failure = (options: Heartbeat.Options) => Effect.flip(Layer.build(Heartbeat.layer(options)))
 

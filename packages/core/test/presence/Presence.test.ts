@@ -6,12 +6,12 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { reasonOf } from "../../../../tests/support/failures.ts"
 import type { GossipError } from "../../src/internal/errors/gossipError.ts"
 import * as GossipMetrics from "../../src/internal/reporting/metrics.ts"
 import * as Presence from "../../src/presence/Presence.ts"
 import type { ReplicationError } from "../../src/replication/errors.ts"
 import { breakProtocol } from "../replication/breaking.ts"
+import { reasonOf } from "../support/failures.ts"
 
 class Documents extends Presence.Service<Documents>()("test/Documents", {
   key: Schema.String,

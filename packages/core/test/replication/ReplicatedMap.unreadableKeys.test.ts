@@ -6,12 +6,12 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import { reasonTagOf } from "../../../../tests/support/failures.ts"
-import { logTo } from "../../../../tests/support/logs.ts"
 import { packRecord } from "../../src/replication/internal/collection/encoding.ts"
 import * as ReplicaStore from "../../src/replication/ReplicaStore.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
 import { dot } from "../formats/records.ts"
+import { reasonTagOf } from "../support/failures.ts"
+import { logTo } from "../support/logs.ts"
 
 type KeySchema = Schema.Codec<unknown, unknown>
 

@@ -14,12 +14,12 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { failureOf } from "../../../../tests/support/failures.ts"
 import * as GossipMetrics from "../../src/internal/reporting/metrics.ts"
 import { Membership, MembershipProtocol } from "../../src/membership/Membership.ts"
 import * as Swim from "../../src/membership/Swim.ts"
 import type { LocalNode } from "../../src/node/LocalNode.ts"
 import * as MemberRpc from "../../src/rpc/MemberRpc.ts"
+import { failureOf } from "../support/failures.ts"
 import { scaled } from "../support/scale.ts"
 
 class Calls extends RpcGroup.make(

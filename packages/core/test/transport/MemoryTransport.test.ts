@@ -6,12 +6,12 @@ import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as TestClock from "effect/testing/TestClock"
-import { reasonOf } from "../../../../tests/support/failures.ts"
 import { echo, roundTrip } from "../../../testkit/src/internal/transportSuite/ends.ts"
 import { peer } from "../../../testkit/src/internal/transportSuite/peer.ts"
 import * as Address from "../../src/Address.ts"
 import * as MemoryTransport from "../../src/transport/MemoryTransport.ts"
 import { Transport } from "../../src/transport/Transport.ts"
+import { reasonOf } from "../support/failures.ts"
 
 // These tests cover only behaviour that is specific to this transport. The conformance suite of the testkit covers the
 // rules for all transports.

@@ -6,11 +6,11 @@ import * as Layer from "effect/Layer"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
 import * as TestClock from "effect/testing/TestClock"
-import { reasonTagOf } from "../../../../tests/support/failures.ts"
 import * as Address from "../../src/Address.ts"
 import { AddressInUse, TransportError } from "../../src/transport/errors.ts"
 import { decodeAll, encode, encodeAll, kinds } from "../../src/transport/internal/messageConnection.ts"
 import { type Connection, fromMessages, Transport } from "../../src/transport/Transport.ts"
+import { reasonTagOf } from "../support/failures.ts"
 import { unprintableErrors } from "../support/unprintableErrors.ts"
 
 type Message = readonly [from: Address.Address, message: Uint8Array]

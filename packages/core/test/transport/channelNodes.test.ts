@@ -5,9 +5,9 @@ import { assert, describe, it } from "@effect/vitest"
 import { Cause, Context, Effect, Exit, Fiber, Layer, Queue, Redacted, Schema, Scope, Stream } from "effect"
 import { HttpRouter, HttpServerRequest } from "effect/http"
 import { TestClock } from "effect/testing"
-import { logFormattedTo } from "../../../../tests/support/logs.ts"
 import * as GossipHttp from "../../src/observability/GossipHttp.ts"
 import { decodeAll, encode, kinds, type Message } from "../../src/transport/internal/messageConnection.ts"
+import { logFormattedTo } from "../support/logs.ts"
 import { unprintableErrors } from "../support/unprintableErrors.ts"
 
 it.effect(

@@ -5,8 +5,8 @@ import { Effect, Layer, Schema } from "effect"
 import * as Fs from "node:fs"
 import * as Http from "node:http"
 import * as Path from "node:path"
-import { logTo } from "../../../../tests/support/logs.ts"
 import { runSync } from "../../../../tests/support/processes.ts"
+import { logTo } from "../../../core/test/support/logs.ts"
 import { refusal, start, temporaryDirectory } from "../nodes.ts"
 
 const Node = (options: NodeGossip.Options) =>

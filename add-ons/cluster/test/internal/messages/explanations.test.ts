@@ -5,7 +5,7 @@ import { Cause, Effect, Exit, Layer, Schema, Stream } from "effect"
 import { ClusterSchema, Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { inspect } from "node:util"
-import { logFormattedTo } from "../../../../../tests/support/logs.ts"
+import { logFormattedTo } from "../../../../../packages/core/test/support/logs.ts"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 

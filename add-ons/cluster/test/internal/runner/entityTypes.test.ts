@@ -2,7 +2,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Exit, Layer, Schema, Stream } from "effect"
 import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
-import { logTo } from "../../../../../tests/support/logs.ts"
+import { logTo } from "../../../../../packages/core/test/support/logs.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 import { runCluster } from "../../support/runCluster.ts"
 

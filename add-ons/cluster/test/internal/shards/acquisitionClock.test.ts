@@ -7,7 +7,7 @@ import { Effect, Layer, References } from "effect"
 import { Entity, RunnerAddress, RunnerStorage } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as Fs from "node:fs"
-import { logTo } from "../../../../../tests/support/logs.ts"
+import { logTo } from "../../../../../packages/core/test/support/logs.ts"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as AcquisitionClock from "../../../src/internal/shards/acquisitionClock.ts"
 

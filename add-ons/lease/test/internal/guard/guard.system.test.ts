@@ -7,8 +7,8 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Random from "effect/Random"
+import { logTo } from "../../../../../packages/core/test/support/logs.ts"
 import { scaled } from "../../../../../packages/core/test/support/scale.ts"
-import { logTo } from "../../../../../tests/support/logs.ts"
 
 const blue = ["n0", "n1", "n2"]
 const green = blue.map((name) => `${name}.1`)

@@ -10,7 +10,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
-import { logTo } from "../../../../../tests/support/logs.ts"
+import { logTo } from "../../../../../packages/core/test/support/logs.ts"
 import { decodeSession } from "../../../src/internal/store/sessionRecord.ts"
 
 type Sim = Simulation.Simulation<Lease.Lease | LeaseStore.LeaseStore>

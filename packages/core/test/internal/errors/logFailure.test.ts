@@ -1,8 +1,8 @@
 import { assert, it } from "@effect/vitest"
 import { Effect, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { logFormattedTo } from "../../../../../tests/support/logs.ts"
 import * as Gossip from "../../../src/Gossip.ts"
+import { logFormattedTo } from "../../support/logs.ts"
 import { unprintableErrors } from "../../support/unprintableErrors.ts"
 
 it.effect.each(Object.keys(unprintableErrors))(

@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as TestClock from "effect/testing/TestClock"
-import { logTo } from "../../../../../tests/support/logs.ts"
 import { makeWarn } from "../../../src/internal/reporting/warnings.ts"
+import { logTo } from "../../support/logs.ts"
 
 describe("makeWarn", () => {
   it.effect("logs at most one warning per minute for each subject", () => {

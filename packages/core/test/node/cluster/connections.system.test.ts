@@ -3,8 +3,8 @@ import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Duration, Effect, Fiber, Layer, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup, RpcSerialization } from "effect/rpc"
-import { reasonTagOf } from "../../../../../tests/support/failures.ts"
-import { logTo } from "../../../../../tests/support/logs.ts"
+import { reasonTagOf } from "../../support/failures.ts"
+import { logTo } from "../../support/logs.ts"
 
 class Api extends RpcGroup.make(
   Rpc.make("Put", { payload: { text: Schema.String } }),

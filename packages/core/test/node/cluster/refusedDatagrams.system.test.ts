@@ -6,8 +6,8 @@ import { Status, Topic, Transport } from "@effect-gossip/core"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { logTo } from "../../../../../tests/support/logs.ts"
 import { protocols } from "../../support/deploys.ts"
+import { logTo } from "../../support/logs.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
 

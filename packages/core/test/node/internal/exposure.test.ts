@@ -4,7 +4,7 @@ import { Transport } from "@effect-gossip/core/Transport"
 import { VirtualTime } from "@effect-gossip/testkit"
 import { afterEach, assert, it, vi } from "@effect/vitest"
 import { Effect, Layer, Redacted } from "effect"
-import { logTo } from "../../../../../tests/support/logs.ts"
+import { logTo } from "../../support/logs.ts"
 
 const keys = Redacted.make(btoa("k".repeat(32)))
 const plain = Gossip.layer({ name: "a" })

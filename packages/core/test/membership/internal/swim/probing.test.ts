@@ -372,13 +372,21 @@ describe("stream probes", () => {
 
   it("a stream probe has no effect if it succeeds after the probe has failed", () => {
     const node = new SwimNode({ peers: 5 })
-    const { index, message } = target(node)
+    // The tables differ for so long that the next comparison of their hashes starts a sync.
+    const ping = { _tag: "Ping", nonce: 7, target: "n0", table: 1 } as const
+    node.receive(ping, addressOf(1))
+    node.live(10_000)
+    node.clear()
+
+    const { index, message, to } = target(node)
     node.advance(1000)
-    const [stream] = node.streamProbes
-    node.answer(stream!, { _tag: "Ack", nonce: message.nonce, table: 1 })
-    node.answer(stream!, { _tag: "Ack", nonce: message.nonce, table: 1 })
+    node.answer(node.streamProbes[0]!, { _tag: "Ack", nonce: message.nonce, table: ping.table })
     assert.strictEqual(node.statusOf(index), "Suspect")
     assert.strictEqual(node.countOf("probes stream") + node.countOf("syncs failed"), 0)
+    assert.lengthOf(node.syncs, 0)
+
+    node.receive(ping, to)
+    assert.lengthOf(node.syncs, 1, "the same hash in a ping starts a sync")
   })
 
   it("a stream probe is not sent if `streamProbe` is false, or while eight others are open", () => {

@@ -3,7 +3,7 @@ import { GCounter } from "@effect-gossip/core/Crdt"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Fiber, Latch, Layer, Schema, Stream } from "effect"
-import { reasonTagOf } from "../../../../../../tests/support/failures.ts"
+import { reasonTagOf } from "../../../support/failures.ts"
 
 class Revoked extends ReplicatedMap.Service<Revoked>()("app/Revoked", { key: Schema.String, value: Schema.Boolean }) {}
 class Visits extends ReplicatedCrdt.Service<Visits>()("app/Visits", { crdt: GCounter }) {}

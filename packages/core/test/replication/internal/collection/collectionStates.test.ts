@@ -9,10 +9,10 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
-import { reasonTagOf } from "../../../../../../tests/support/failures.ts"
 import * as GossipMetrics from "../../../../src/internal/reporting/metrics.ts"
 import * as ReplicaStore from "../../../../src/replication/ReplicaStore.ts"
 import * as ReplicatedMap from "../../../../src/replication/ReplicatedMap.ts"
+import { reasonTagOf } from "../../../support/failures.ts"
 import { breakProtocol } from "../../breaking.ts"
 
 class Numbers extends ReplicatedMap.Service<Numbers>()("test/Numbers", { key: Schema.Int, value: Schema.Int }) {}

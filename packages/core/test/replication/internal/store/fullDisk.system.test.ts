@@ -7,7 +7,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, FileSystem, PlatformError } from "effect"
 import * as Fs from "node:fs"
-import { logTo } from "../../../../../../tests/support/logs.ts"
+import { logTo } from "../../../support/logs.ts"
 
 const full = PlatformError.systemError({
   _tag: "Unknown",

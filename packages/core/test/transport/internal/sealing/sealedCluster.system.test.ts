@@ -4,7 +4,7 @@ import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { logTo } from "../../../../../../tests/support/logs.ts"
+import { logTo } from "../../../support/logs.ts"
 import { layerKeyFile, type Mode, newKey, oldKey } from "./sealing.ts"
 
 class Load extends Topic.Service<Load>()("test/Load", { payload: Schema.Uint8Array }) {}

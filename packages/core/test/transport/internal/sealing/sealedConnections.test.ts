@@ -2,11 +2,11 @@ import { Cipher } from "@effect-gossip/core/Cipher"
 import { cipher } from "@effect-gossip/core/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
 import { Bytes, Effect, Fiber } from "effect"
-import { reasonOf, reasonTagOf } from "../../../../../../tests/support/failures.ts"
 import { ByteQueue } from "../../../../src/internal/collections/byteQueue.ts"
 import { derive, makeKey } from "../../../../src/transport/internal/sealing/clusterKeys.ts"
 import { CipherState } from "../../../../src/transport/internal/sealing/noise.ts"
 import { Records } from "../../../../src/transport/internal/sealing/records.ts"
+import { reasonOf, reasonTagOf } from "../../../support/failures.ts"
 import {
   acceptAll,
   collidingKey,
