@@ -5,18 +5,23 @@ interface ErrorWithReason {
   readonly reason: { readonly _tag: string }
 }
 
-/** Returns the reason of the error with which an effect fails. Fails if the effect succeeds. */
+const unexpectedSuccess = () => new Error("expected a failure, but the effect has succeeded")
+
+/** Returns the reason of the error with which an effect fails. Dies if the effect succeeds. */
 export const reasonOf = <A, E extends ErrorWithReason, R>(
   effect: Effect.Effect<A, E, R>
-): Effect.Effect<E["reason"], A, R> => Effect.map(Effect.flip(effect), (error) => error.reason)
+): Effect.Effect<E["reason"], never, R> => Effect.matchEffect(effect, {
+  onFailure: (error) => Effect.succeed(error.reason),
+  onSuccess: () => Effect.die(unexpectedSuccess())
+})
 
 /** Like `reasonOf`, but returns only the tag of the reason, such as `"InvalidKey"`. */
 export const reasonTagOf = <A, E extends ErrorWithReason, R>(
   effect: Effect.Effect<A, E, R>
-): Effect.Effect<E["reason"]["_tag"], A, R> => Effect.map(reasonOf(effect), (reason) => reason._tag)
+): Effect.Effect<E["reason"]["_tag"], never, R> => Effect.map(reasonOf(effect), (reason) => reason._tag)
 
 /** Returns the error or the defect of an exit. Throws if the exit is a success. */
 export const failureOf = (exit: Exit.Exit<unknown, unknown>): unknown => {
-  if (Exit.isSuccess(exit)) throw new Error("expected a failure, but the effect has succeeded")
+  if (Exit.isSuccess(exit)) throw unexpectedSuccess()
   return Cause.squash(exit.cause)
 }
