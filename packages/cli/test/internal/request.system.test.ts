@@ -1,7 +1,7 @@
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { freePort } from "../../../tests/support/servers/freePort.ts"
-import { run } from "./run.ts"
+import { freePort } from "../../../../tests/support/servers/freePort.ts"
+import { run } from "../run.ts"
 
 it.live("doctor does not suggest a longer timeout if nothing listens", () =>
   Effect.gen(function*() {
