@@ -13,49 +13,75 @@ export interface NumberedCheck {
   readonly check: Check
 }
 
-const pack = <A>(
-  items: ReadonlyArray<A>,
-  rowSize: number,
-  fieldsOf: (item: A) => ReadonlyArray<number>
-): Uint8Array => {
-  const view = new DataView(new ArrayBuffer(items.length * rowSize))
-  let position = 0
-  for (const item of items) {
-    for (const field of fieldsOf(item)) view.setFloat64(fieldSize * position++, field, true)
+/** The position of each field in its row. Nodes of all releases must agree on these positions. */
+const checkColumns = { index: 0, tokens: 1, limit: 2, refillMillis: 3, allowOverflow: 4 } as const
+const answerColumns = { result: 0, level: 1, timeToLive: 2, age: 3 } as const
+
+const littleEndian = true
+
+/** Reads and writes bytes as a table of doubles. Each row has `rowSize` bytes. */
+const tableOf = (bytes: Uint8Array, rowSize: number) => {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  const offsetOf = (row: number, column: number) => row * rowSize + column * fieldSize
+  return {
+    get: (row: number, column: number) => view.getFloat64(offsetOf(row, column), littleEndian),
+    set: (row: number, column: number, value: number) => view.setFloat64(offsetOf(row, column), value, littleEndian)
   }
-  return new Uint8Array(view.buffer)
 }
 
-const readerOf = (rows: Uint8Array) => {
-  const view = new DataView(rows.buffer, rows.byteOffset, rows.length)
-  let position = 0
-  return () => view.getFloat64(fieldSize * position++, true)
+export const packChecks = (checks: ReadonlyArray<NumberedCheck>) => {
+  const rows: Uint8Array = new Uint8Array(checks.length * checkSize)
+  const table = tableOf(rows, checkSize)
+  checks.forEach(({ check, index }, row) => {
+    table.set(row, checkColumns.index, index)
+    table.set(row, checkColumns.tokens, check.tokens)
+    table.set(row, checkColumns.limit, check.limit)
+    table.set(row, checkColumns.refillMillis, check.refillMillis)
+    table.set(row, checkColumns.allowOverflow, Number(check.allowOverflow))
+  })
+  return { keys: checks.map(({ check }) => check.key), rows }
 }
-
-export const packChecks = (checks: ReadonlyArray<NumberedCheck>) => ({
-  keys: checks.map(({ check }) => check.key),
-  rows: pack(
-    checks,
-    checkSize,
-    ({ check, index }) => [index, check.tokens, check.limit, check.refillMillis, Number(check.allowOverflow)]
-  )
-})
 
 export const unpackChecks = (keys: ReadonlyArray<string>, rows: Uint8Array): Array<NumberedCheck> => {
-  const next = readerOf(rows)
-  return keys.map((key) => ({
+  const table = tableOf(rows, checkSize)
+  return keys.map((key, row) => ({
     // Keep the index below `maxBatch`. This node remembers one answer for each index of a batch, so a peer could
     // otherwise make it remember any number of answers.
-    index: (next() >>> 0) % maxBatch,
-    check: { key, tokens: next(), limit: next(), refillMillis: next(), allowOverflow: next() === 1 }
+    index: (table.get(row, checkColumns.index) >>> 0) % maxBatch,
+    check: {
+      key,
+      tokens: table.get(row, checkColumns.tokens),
+      limit: table.get(row, checkColumns.limit),
+      refillMillis: table.get(row, checkColumns.refillMillis),
+      allowOverflow: table.get(row, checkColumns.allowOverflow) === 1
+    }
   }))
 }
 
-export const packAnswers = (answers: ReadonlyArray<Answer>): Uint8Array =>
-  pack(answers, answerSize, ({ age, level, result, timeToLive }) => [result, level, timeToLive, age])
+export const packAnswers = (answers: ReadonlyArray<Answer>): Uint8Array => {
+  const rows = new Uint8Array(answers.length * answerSize)
+  const table = tableOf(rows, answerSize)
+  answers.forEach((answer, row) => {
+    table.set(row, answerColumns.result, answer.result)
+    table.set(row, answerColumns.level, answer.level)
+    table.set(row, answerColumns.timeToLive, answer.timeToLive)
+    table.set(row, answerColumns.age, answer.age)
+  })
+  return rows
+}
 
 /** Returns a function that reads the next answer. */
 export const answerReader = (rows: Uint8Array): () => Answer => {
-  const next = readerOf(rows)
-  return () => ({ result: next(), level: next(), timeToLive: next(), age: next() })
+  const table = tableOf(rows, answerSize)
+  let nextRow = 0
+  return () => {
+    const row = nextRow
+    nextRow++
+    return {
+      result: table.get(row, answerColumns.result),
+      level: table.get(row, answerColumns.level),
+      timeToLive: table.get(row, answerColumns.timeToLive),
+      age: table.get(row, answerColumns.age)
+    }
+  }
 }
