@@ -1,10 +1,14 @@
 /**
  * The interface that a store of durable entities implements. `EntityStore.ts` exports it, and states the rules that
  * hold for all operations.
+ *
+ * Each entity has one **row**. A runner that loads the entity **claims** the row with a new token, and so becomes its
+ * **owner**. Each write names the token, so that the store can refuse the writes of a former owner.
  */
 import { describeError, printableError } from "@effect-gossip/core/AddOn"
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import type { WakeTime } from "./wakeTime.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -90,17 +94,21 @@ export interface Write {
   readonly expires: number
   /** The entity's shard and the number of shards in its group, such as `default:17/300`. */
   readonly shard: string
-  /** The time of the earliest timer, by the runner's clock. It is -1 for a timer without a time. */
-  readonly wake: number | null
+  /**
+   * The time of the earliest timer, in milliseconds since 1970 by the runner's clock. It is -1 for a timer that is due
+   * at once, and `null` if the entity has no timer.
+   */
+  readonly wake: WakeTime
   /** New events, with distinct positions above `trim`. Each replaces a stored event with the same position. */
   readonly events: ReadonlyArray<StoredEvent>
   /**
-   * The write deletes the events with `trimmed < position <= trim`. With 10 and 12, it deletes the events 11 and 12.
+   * The position up to which the history is deleted _after_ this write. The write deletes the events with `trimmed <
+   * position <= trim`. For example, `trimmed: 10` and `trim: 12` delete the events 11 and 12.
    */
   readonly trim: number
   /**
-   * The `trim` of an earlier write that has succeeded, or 0. The events up to this position are already deleted, so the
-   * store can skip them, and the cost of a write does not grow with their number.
+   * The position up to which the history was already deleted _before_ this write: the `trim` of an earlier write that
+   * has succeeded, or 0. The store can skip these events, so that the cost of a write does not grow with their number.
    */
   readonly trimmed: number
   /** New receipts, with distinct ids. Each replaces a stored receipt with the same id. */
@@ -115,7 +123,8 @@ export interface Write {
  */
 export interface Due {
   readonly key: string
-  readonly wake: number
+  /** The `wake` of the last write. */
+  readonly wake: NonNullable<WakeTime>
 }
 
 /**
@@ -161,7 +170,8 @@ export interface Summary {
   readonly version: number
   /** The length of `value` in bytes of UTF-8, or 0. */
   readonly size: number
-  readonly wake: number | null
+  /** The `wake` of the last write, or `null` before the first write. */
+  readonly wake: WakeTime
   readonly isEmpty: boolean
 }
 
