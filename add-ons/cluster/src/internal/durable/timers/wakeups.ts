@@ -17,6 +17,7 @@ import type { EntityStore } from "../../../EntityStore.ts"
 import { reasonOf } from "../../messages/errors.ts"
 import { escapeType, typeOf } from "../../names.ts"
 import { CurrentRunner, isTestClient } from "../../shards/currentRunner.ts"
+import { wakeAtOnce } from "../../store/wakeTime.ts"
 import * as Crashes from "./crashes.ts"
 import * as DuePolling from "./duePolling.ts"
 import * as FailingTimers from "./failingTimers.ts"
@@ -34,7 +35,8 @@ const runnerSettings: Settings = {
   capacity: 10_000,
   maxSleep: 1000,
   // Round times up, so that entities wake together, and share the batches in which they are loaded and written.
-  roundTime: (time) => time < 0 ? time : Math.ceil(time / wakeStep) * wakeStep
+  // `wakeAtOnce` (-1) is not rounded, because it stands for a timer without a time.
+  roundTime: (time) => time <= wakeAtOnce ? time : Math.ceil(time / wakeStep) * wakeStep
 }
 
 /**
@@ -82,9 +84,23 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const usesTestClient = isTestClient(sharding)
   const settings = usesTestClient ? testSettings : runnerSettings
   const { capacity, horizon, maxSleep } = settings
-  const crashes = usesTestClient ? undefined : Crashes.make(clock, runner !== undefined)
+  // Polls pause at `capacity`. The schedule has as much room again, so that commits can add timers during a backlog. If
+  // it is full nevertheless, a later poll finds the timer in the store.
+  const maxScheduled = 2 * capacity
+  // Only a runner of `GossipCluster` reports which shards it hosts.
+  const hasShards = runner !== undefined
+  /** Finds the timers that may have crashed the former owner of their shard, and runs them apart from other timers. */
+  const crashes = usesTestClient ? undefined : Crashes.make(clock, hasShards)
 
-  const pause = (key: string, cause: Cause.Cause<unknown>) => {
+  /** Postpones a time to the end of the pause that follows a failure of the entity, if such a pause is running. */
+  const postponeAfterFailure = (key: string, time: number): number => {
+    const failure = failing.get(key)
+    const restOfPause = failure === undefined ? 0 : failure.nextAttempt - monotonicMillis(clock)
+    return restOfPause > 0 ? Math.max(time, Math.ceil(now() + restOfPause)) : time
+  }
+
+  /** Records a failed load, which starts a pause. `schedule` postpones the next wake-up to the end of that pause. */
+  const retryAfterPause = (key: string, cause: Cause.Cause<unknown>) => {
     failing.recordLoadFailure(key)
     schedule(key, now())
     return Effect.logWarning(`could not load ${key} for its timers`, cause)
@@ -100,7 +116,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
       onSuccess: () => Effect.sync(() => {
         failing.delete(key)
       }),
-      onFailure: (cause) => isBroken(cause) ? pause(key, cause) : Effect.void
+      onFailure: (cause) => isBroken(cause) ? retryAfterPause(key, cause) : Effect.void
     }))
 
   const sleepUntil = (at: number): Effect.Effect<void> =>
@@ -117,12 +133,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     const type = types.get(typeOf(key))
     if (type === undefined) return
     const { awake, scheduled } = type
-    const failure = failing.get(key)
-    const restOfPause = failure === undefined ? 0 : failure.nextAttempt - monotonicMillis(clock)
-    const at = restOfPause > 0 ? Math.max(time, Math.ceil(now() + restOfPause)) : time
+    const at = postponeAfterFailure(key, time)
     const former = scheduled.get(key)
     if (at - now() > horizon) return
-    const isScheduleFull = former === undefined && scheduled.size >= 2 * capacity
+    const isScheduleFull = former === undefined && scheduled.size >= maxScheduled
     const isScheduledEarlier = former !== undefined && former.at <= at
     if (isScheduleFull || isScheduledEarlier) return
     former?.fiber.interruptUnsafe()
