@@ -1,6 +1,7 @@
 /** Formats the output of the command `dev`: the log lines of its processes, and its own messages. */
 import { count, padEnd, type Screen, type Style, widest, wrap } from "./layout.ts"
 import type { View } from "./output.ts"
+import type { Ending } from "./processes.ts"
 
 export interface Child {
   readonly name: string
@@ -22,6 +23,18 @@ export type Entry =
   | { readonly _tag: "Ended"; readonly name: string; readonly status: number | string }
   | { readonly _tag: "Stopping" }
   | { readonly _tag: "Stopped"; readonly isOrderly: boolean }
+
+/** Returns the `status` of an entry `Ended`, as the JSON output shows it. */
+export const statusOf = (ending: Ending): number | string => {
+  switch (ending._tag) {
+    case "Exited":
+      return ending.code
+    case "Killed":
+      return ending.signal
+    case "Unknown":
+      return "an unknown cause"
+  }
+}
 
 /** The colours for the names of the processes. Red and yellow are left out, because they mark errors and warnings. */
 const colors: ReadonlyArray<Style> = [
