@@ -33,8 +33,8 @@ export const make = Effect.fnUntraced(function*({ leases, store, timing, warn }:
    */
   const renewalTimeout = () => {
     const left = leases.timeLeft
-    const isUrgent = hasRenewalFailed && left > 0 && left < times.timeout
-    return isUrgent ? Math.min(Math.max(times.minRetryTimeout, 2 * latency), times.timeout) : times.timeout
+    const isUrgent = hasRenewalFailed && left > 0 && left < times.callTimeout
+    return isUrgent ? Math.min(Math.max(times.minRetryTimeout, 2 * latency), times.callTimeout) : times.callTimeout
   }
   const session = yield* StoreSession.make(withDeadline(store, renewalTimeout), leases, timing)
 
@@ -45,7 +45,7 @@ export const make = Effect.fnUntraced(function*({ leases, store, timing, warn }:
     hasRenewalFailed = !isRenewed
     if (isRenewed) latency = timing.duration - leases.timeLeft
     yield* firstRenewalEnded.open
-    const interval = isRenewed ? times.renewal : times.retry
+    const interval = isRenewed ? times.renewalInterval : times.retryInterval
     yield* Effect.sleep(Math.max(1, startedAt + interval - now()))
   })
 

@@ -1,31 +1,42 @@
-/** Returns the intervals and timeouts of `storeClient.ts` for a lease duration, in milliseconds. */
+/**
+ * Returns the intervals and timeouts of `storeClient.ts` for a lease duration, in milliseconds.
+ *
+ * A **session** is the record in the lease store that a process rewrites, or **renews**, to show that it is running.
+ * One further record, the **table**, says which session holds which leases. In a **round**, a process reads the table,
+ * and writes its pending changes. If another process has written first, that is a **conflict**, and the round tries
+ * again. After too many conflicts, a process is **starving**: it sets the flag `isStarving` in its session, so that the
+ * others pause and let it write.
+ *
+ * For example, with leases of 3 s, a process renews its session every 600 ms, and pauses at most 300 ms between rounds.
+ * It gives up a call of the store after 1.5 s, and tries a failed call again after 150 ms.
+ */
 export const timesOf = (duration: number) => ({
   /** The time between two renewals of the session. */
-  renewal: duration / 5,
+  renewalInterval: duration / 5,
   /**
    * The longest pause between two rounds. It adds to the failover time, because this process measures the age of
    * another session from the round in which it first sees that session's last renewal.
    */
-  poll: duration / 10,
+  pollInterval: duration / 10,
   /** The time between two attempts after a failure of the store. */
-  retry: duration / 20,
+  retryInterval: duration / 20,
   /**
    * The timeout for one call of the store. A longer one would not help: a session is valid for `duration` from the
    * sending of a renewal, and both that renewal and the next one must be confirmed in this time.
    */
-  timeout: duration / 2,
+  callTimeout: duration / 2,
   /**
    * After a failed renewal, the next one can get a shorter timeout, so that a third attempt is possible before the
    * session expires. This is the lower limit of that timeout.
    */
   minRetryTimeout: duration / 6,
   /** How long a caller waits for a round. It is long, because each conflict costs several calls of a slow store. */
-  round: 10 * duration,
+  roundTimeout: 10 * duration,
   /**
-   * How long this process delays its rounds after it has seen the flag `isStarving` in a renewed session. Each renewal
-   * with the flag starts a new pause. The pause is shorter than `renewal`, so that some time without a pause remains.
+   * How long this process delays its rounds after it has seen that another process is starving. Each renewal with the
+   * flag starts a new pause. The pause is shorter than `renewalInterval`, so that some time without a pause remains.
    */
-  pause: duration / 7,
+  starvationPause: duration / 7,
   /** The operation `holders` answers from the last known table only if that table is younger than this. */
-  stale: duration / 2
+  maxTableAge: duration / 2
 })
