@@ -2,6 +2,10 @@
  * The calls to this runner that have no final reply yet. Persisted calls are not among them: the storage keeps those.
  *
  * Effect Cluster can drop a call without a reply. With this list, the runner can still answer it.
+ *
+ * A runner may run an entity only while it holds the **lock** of the entity's shard. An **activation** is one run of an
+ * entity on this runner. It **retires** when its shard moves or its runner stops. If that interrupts a call, the runner
+ * can **mark** the reply, which tells the caller to send the call again, to the current owner of the shard.
  */
 import type * as Cause from "effect/Cause"
 import type { EntityAddress } from "effect/cluster/EntityAddress"
@@ -43,6 +47,14 @@ interface Defect {
   readonly lastAt: number
 }
 
+interface CallOptions {
+  readonly requestId: Snowflake
+  readonly respond: Respond
+  /** Whether this runner still holds the lock of the entity's shard. */
+  readonly holdsLock: () => boolean
+  readonly forget: () => void
+}
+
 export class IncomingCall {
   readonly requestId: Snowflake
   /** Removes the call from the list. */
@@ -54,7 +66,7 @@ export class IncomingCall {
   #defect: Defect | undefined
   #isEnded = false
 
-  constructor(requestId: Snowflake, respond: Respond, holdsLock: () => boolean, forget: () => void) {
+  constructor({ forget, holdsLock, requestId, respond }: CallOptions) {
     this.requestId = requestId
     this.forget = Effect.sync(forget)
     this.#respond = respond
@@ -105,13 +117,18 @@ export class IncomingCall {
 
   /** Whether the caller must send this call again after its handler was interrupted. */
   #mustRepeat(): boolean {
+    // Without the lock, this runner cannot finish any call, so the next owner must run it.
     if (!this.#holdsLock()) return true
+    // If no entity has got the call, or its entity keeps running, the interruption does not come from a move or a stop.
+    // The caller then gets the interruption as the result.
     if (this.#phase._tag === "Undelivered") return false
     const { activation, isStream } = this.#phase.delivery
-    // An entity retires when its shard moves or its runner stops.
     if (!activation.isRetired()) return false
+    // The runner itself ends the streams of a retired entity, so they must continue on the next owner. A durable entity
+    // recognizes a repeated call, so a repeat is always safe.
     if (isStream || activation.isDurable) return true
-    // A restart after a defect would have repeated the call too.
+    // Any other call could take effect twice. So repeat it only during a restart after a defect, which would have
+    // repeated the call too.
     return activation.isRestarting
   }
 
@@ -137,21 +154,34 @@ export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/clus
      * one id can have several attempts. The oldest one comes first. Effect Cluster runs that one, and refuses the others.
      */
     const entities = new Map<string, Map<Snowflake, ReadonlyArray<IncomingCall>>>()
+
+    const remove = (key: string, call: IncomingCall): void => {
+      const calls = entities.get(key)
+      const attempts = calls?.get(call.requestId) ?? []
+      if (calls === undefined || !attempts.includes(call)) return
+      const others = attempts.filter((attempt) => attempt !== call)
+      if (others.length > 0) calls.set(call.requestId, others)
+      else calls.delete(call.requestId)
+      if (calls.size === 0) entities.delete(key)
+    }
+
+    const add = ({ address, requestId }: Request, respond: Respond): IncomingCall => {
+      const key = addressKey(address)
+      const call: IncomingCall = new IncomingCall({
+        requestId,
+        respond,
+        holdsLock: () => holds(address.shardId),
+        forget: () => remove(key, call)
+      })
+      const calls = entities.get(key) ?? new Map<Snowflake, ReadonlyArray<IncomingCall>>()
+      const earlierAttempts = calls.get(requestId) ?? []
+      calls.set(requestId, [...earlierAttempts, call])
+      entities.set(key, calls)
+      return call
+    }
+
     return {
-      add: ({ address, requestId }: Request, respond: Respond): IncomingCall => {
-        const key = addressKey(address)
-        const calls = entities.get(key) ?? new Map<Snowflake, ReadonlyArray<IncomingCall>>()
-        const attempts = () => calls.get(requestId) ?? []
-        const call: IncomingCall = new IncomingCall(requestId, respond, () => holds(address.shardId), () => {
-          if (!attempts().includes(call)) return
-          const others = attempts().filter((attempt) => attempt !== call)
-          if (others.length > 0) calls.set(requestId, others)
-          else calls.delete(requestId)
-          if (calls.size === 0) entities.delete(key)
-        })
-        entities.set(key, calls.set(requestId, [...attempts(), call]))
-        return call
-      },
+      add,
       get: ({ address, requestId }: Request) => entities.get(addressKey(address))?.get(requestId)?.[0],
       callsTo: (address: EntityAddress) => [...entities.get(addressKey(address))?.values() ?? []].flat()
     }
