@@ -1,4 +1,10 @@
-/** Reports the leases of a node in its log, its status document, its metrics, and the timeline of a simulation. */
+/**
+ * Reports the leases of a node in its log, its status document, its metrics, and the timeline of a simulation.
+ *
+ * A lease is **hidden** if its name starts with a prefix that was passed to `hide`. For example, a runner hides the
+ * hundreds of leases of its shards, which would flood the reports. A hidden lease still counts in the metrics, and its
+ * loss is still logged, but no other report shows it.
+ */
 import { ActionObserver, makeWarn } from "@effect-gossip/core/AddOn"
 import { LocalNode } from "@effect-gossip/core/LocalNode"
 import * as Effect from "effect/Effect"
@@ -16,6 +22,7 @@ const describeLeases = (names: ReadonlyArray<string>): string =>
 /** @param publishChange tells the subscribers of `Lease.changes` about a change, even if its leases are hidden */
 export const make = Effect.fnUntraced(function*(publishChange: () => void) {
   const node = yield* LocalNode
+  // These two functions take a subject and a text. They log at most one line per minute for each subject.
   const warn = yield* makeWarn({ node: node.id })
   const inform = yield* makeWarn({ node: node.id }, Effect.logInfo)
   const counts = { Granted: 0, Lost: 0, Released: 0 }
@@ -23,16 +30,25 @@ export const make = Effect.fnUntraced(function*(publishChange: () => void) {
   const hiddenPrefixes = new Set<string>()
   const isShown = (name: string) => ![...hiddenPrefixes].some((prefix) => name.startsWith(prefix))
 
-  const onChange = ({ _tag, cause, names }: Change): void => {
-    if (cause !== undefined) {
-      const remedy = "Check the lease store, and look for stalls of this process"
-      warn(cause, `this node lost the ${describeLeases(names)}: ${cause}. ${remedy}`)
-    }
+  const logLoss = (names: ReadonlyArray<string>, cause: string): void => {
+    const subject = cause
+    const remedy = "Check the lease store, and look for stalls of this process"
+    warn(subject, `this node lost the ${describeLeases(names)}: ${cause}. ${remedy}`)
+  }
+
+  const logGrant = (names: ReadonlyArray<string>): void => {
+    const subject = describeLeases(names)
+    inform(subject, `this node got the ${subject}`)
+  }
+
+  const onChange = (change: Change): void => {
+    const { _tag, names } = change
+    if (change._tag === "Lost") logLoss(names, change.cause)
     counts[_tag] += names.length
     publishChange()
     const shown = names.filter(isShown)
     if (shown.length === 0) return
-    if (_tag === "Granted") inform(describeLeases(shown), `this node got the ${describeLeases(shown)}`)
+    if (_tag === "Granted") logGrant(shown)
     observer?.report({
       kind: "Lock",
       describe: (preview) =>
