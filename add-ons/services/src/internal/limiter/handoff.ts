@@ -17,6 +17,8 @@
  *
  * The new owner already gets requests to consume tokens while the counts are on their way. So until the handoff is
  * complete, it first reads the count of each requested key from the peers, which are then called its "sources".
+ *
+ * The "role" of a node is first `Joining`, then `Owner`, and finally `Leaving`. A node states its role in these RPCs.
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
@@ -58,16 +60,17 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
   const now = yield* monotonicTime
   const lock = yield* Semaphore.make(1)
   const runForPeer = yield* FiberMap.makeRuntime<never, string>()
-  const formerOwners = new Set<string>()
+  /** The peers that may have owned keys of this node, and whose handoff or its grace period has not ended. */
+  const pendingSources = new Set<string>()
 
   const send = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
     const batch = counts.read(entries.map(([key]) => key), now())
-    const role = yield* peers.call(
+    const peerRole = yield* peers.call(
       owner,
       Math.max(timeout, minMergeTimeout),
-      (peer, role) => peer.merge({ role, counts: batch })
+      (peer, ownRole) => peer.merge({ role: ownRole, counts: batch })
     )
-    if (role === "Leaving") return yield* peers.recordRole(owner, role)
+    if (peerRole === "Leaving") return yield* peers.recordRole(owner, peerRole)
     for (const [, entry] of entries) entry.knownTo = owner
   }, Effect.ignore())
 
@@ -96,15 +99,18 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
   const schedule = yield* makeWorker(Effect.andThen(push, Effect.sleep(scanInterval)))
 
   const requestCounts = (name: string) =>
-    Effect.ignore(peers.call(name, handoffTimeout, (peer, role) => peer.handOver({ role })))
+    Effect.ignore(peers.call(name, handoffTimeout, (peer, ownRole) => peer.handOver({ role: ownRole })))
   const dropSourceLater = (name: string) =>
-    Effect.delay(Effect.sync(() => formerOwners.delete(name)), handoffGracePeriod)
+    Effect.delay(Effect.sync(() => pendingSources.delete(name)), handoffGracePeriod)
 
-  peers.onChange((newOwner) => {
+  peers.onChange((change) => {
     schedule()
-    if (newOwner === undefined || peers.role() !== "Owner") return
-    formerOwners.add(newOwner)
-    runForPeer(newOwner, Effect.andThen(requestCounts(newOwner), dropSourceLater(newOwner)))
+    if (change._tag !== "OwnerAppeared" || peers.role() !== "Owner") return
+    // An unknown peer already is an owner, for example at the end of a partition. It may have counted some of this
+    // node's keys in the meantime, so request these counts.
+    const { name } = change
+    pendingSources.add(name)
+    runForPeer(name, Effect.andThen(requestCounts(name), dropSourceLater(name)))
   })
 
   // Greets a peer repeatedly until it answers, because a member refuses calls until it has learned of this node.
@@ -124,14 +130,14 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     /** Returns the sources: the peers that may still have a newer count for a key that this node owns. */
     sources: (): ReadonlyArray<string> => {
       const { leaving, peers: all } = peers.owners()
-      return formerOwners.size === 0 ? leaving : all.filter((name) => formerOwners.has(name) || leaving.includes(name))
+      return pendingSources.size === 0 ? leaving : all.filter((name) => pendingSources.has(name) || leaving.includes(name))
     },
 
     /** Makes this node an owner, and waits for the counts of its keys. */
     join: Effect.gen(function*() {
       yield* Effect.forEach(peers.owners().peers, introduce, concurrently)
       const names = peers.owners().peers
-      for (const name of names) formerOwners.add(name)
+      for (const name of names) pendingSources.add(name)
       yield* peers.become("Owner")
       const takeOver = (name: string) => Effect.map(requestCounts(name), () => runForPeer(name, dropSourceLater(name)))
       yield* Effect.forEach(names, takeOver, concurrently)

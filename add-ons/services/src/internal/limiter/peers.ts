@@ -40,10 +40,12 @@ const failAfter = (millis: number) =>
   )
 
 /**
- * Called when a role or the reachability of a peer changes. `newOwner` is set if a previously unknown node appears that
- * already is an owner, for example at the end of a partition.
+ * A change of the role or the reachability of a node. `OwnerAppeared` means that a previously unknown node already is
+ * an owner, for example at the end of a partition.
  */
-type Listener = (newOwner: string | undefined) => void
+type Change = { readonly _tag: "OwnerAppeared"; readonly name: string } | { readonly _tag: "Other" }
+
+type Listener = (change: Change) => void
 
 export type Peers = Effect.Success<ReturnType<typeof make>>
 
@@ -61,9 +63,9 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   let owners: KeyOwners | undefined
   const role = () => roles.get(self)!
 
-  const announceChange = (newOwner?: string) => {
+  const announceChange = (change: Change) => {
     owners = undefined
-    for (const listener of listeners) listener(newOwner)
+    for (const listener of listeners) listener(change)
   }
 
   /** Sets the role of a node. Without a role, the node is removed. */
@@ -73,7 +75,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     if (next === undefined) roles.delete(name)
     else roles.set(name, next)
     unreachable.delete(name)
-    announceChange(previous === undefined && next === "Owner" ? name : undefined)
+    announceChange(previous === undefined && next === "Owner" ? { _tag: "OwnerAppeared", name } : { _tag: "Other" })
   }
 
   const readPresence = (name: string) =>
@@ -87,14 +89,14 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   // the failure detector also probes through other members, so a member can be alive while direct calls to it fail.
   const recover = Effect.fnUntraced(function*(name: string) {
     while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
-    if (unreachable.delete(name)) announceChange()
+    if (unreachable.delete(name)) announceChange({ _tag: "Other" })
   })
 
   const firstRetryDelay = answerTime / 10
   const markUnreachable = Effect.fnUntraced(function*(name: string, problem: string) {
     if (unreachable.has(name) || !roles.has(name)) return
     unreachable.add(name)
-    announceChange()
+    announceChange({ _tag: "Other" })
     if (roles.get(name) === "Owner" && role() === "Owner") {
       yield* Effect.logWarning(`this node sends no rate limit checks to ${name} until it answers again: ${problem}`)
     }
