@@ -1,4 +1,9 @@
-/** The access of one process to the store. It batches the operations of all entities, and repeats failed attempts. */
+/**
+ * The access of one process to the store. It batches the operations of all entities, and repeats failed attempts.
+ *
+ * A **claim** makes this process the owner of an entity's row. A **receipt** is the stored reply of a call with an
+ * idempotency key.
+ */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
 import type { Claim, EntityStore, StoredEvent, Write } from "../../EntityStore.ts"

@@ -1,4 +1,8 @@
-/** The storage `byo` of `GossipCluster`. */
+/**
+ * The storage `byo` of `GossipCluster`.
+ *
+ * `byo` means "bring your own": the application provides the `RunnerStorage`.
+ */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
