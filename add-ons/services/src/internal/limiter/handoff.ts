@@ -130,7 +130,9 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     /** Returns the sources: the peers that may still have a newer count for a key that this node owns. */
     sources: (): ReadonlyArray<string> => {
       const { leaving, peers: all } = peers.owners()
-      return pendingSources.size === 0 ? leaving : all.filter((name) => pendingSources.has(name) || leaving.includes(name))
+      return pendingSources.size === 0
+        ? leaving
+        : all.filter((name) => pendingSources.has(name) || leaving.includes(name))
     },
 
     /** Makes this node an owner, and waits for the counts of its keys. */
