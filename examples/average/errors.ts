@@ -5,7 +5,7 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Array, Console, Effect, FileSystem, Number, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import { colored, render } from "../../lab/src/output/vega.ts"
+import { colored, render } from "../../lab/src/shared/plot.ts"
 import { interval, pushSum, roundsPerEpoch } from "./pushSum.ts"
 
 const nodes = 64

@@ -6,8 +6,8 @@ import { Context, Effect, Layer } from "effect"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { build as bundle } from "rolldown"
-import * as Builds from "../../lab/src/bench/builds.ts"
 import { resultOf } from "../../lab/src/bench/costs/experiment.ts"
+import * as Builds from "../../lab/src/shared/builds.ts"
 import { root } from "../support/processes.ts"
 
 class Built extends Context.Service<Built, Builds.Build>()("Built") {}

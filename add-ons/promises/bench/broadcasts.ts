@@ -6,7 +6,7 @@
  * because writing to clients costs the same with both adapters, and would hide their difference.
  */
 import { Array, Effect, Number } from "effect"
-import type { Build } from "../../../lab/src/bench/builds.ts"
+import type { Build } from "../../../lab/src/shared/builds.ts"
 import { startRedis } from "../../../tests/support/servers/redis.ts"
 import type { Report } from "./orders.ts"
 import { type Servers, startServers } from "./servers.ts"

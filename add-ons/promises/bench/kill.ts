@@ -4,7 +4,7 @@
  */
 import { Effect, Random } from "effect"
 import { io as connectTo } from "socket.io-client"
-import type { Build } from "../../../lab/src/bench/builds.ts"
+import type { Build } from "../../../lab/src/shared/builds.ts"
 import { processes, type Report } from "./orders.ts"
 import { startServers } from "./servers.ts"
 

@@ -1,7 +1,7 @@
 /** `pnpm add-ons bench promises`: measures the built package `@effect-gossip/promises`, and its adapter for socket.io. */
 import { Console, Effect } from "effect"
 import * as Path from "node:path"
-import * as Builds from "../../../lab/src/bench/builds.ts"
+import * as Builds from "../../../lab/src/shared/builds.ts"
 import { bundleLibrary } from "../scripts/bundle.ts"
 import * as broadcasts from "./broadcasts.ts"
 import * as kill from "./kill.ts"

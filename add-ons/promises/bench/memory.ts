@@ -4,7 +4,7 @@
  */
 import { Effect, FileSystem, Number } from "effect"
 import * as Path from "node:path"
-import type { Build } from "../../../lab/src/bench/builds.ts"
+import type { Build } from "../../../lab/src/shared/builds.ts"
 import { startWorker } from "../../../tests/support/processes.ts"
 import type { MemoryReport } from "./memoryReport.ts"
 import { processes } from "./orders.ts"

@@ -2,7 +2,7 @@
 import { Array, Effect } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
-import type { Build } from "../../../lab/src/bench/builds.ts"
+import type { Build } from "../../../lab/src/shared/builds.ts"
 import { startWorker } from "../../../tests/support/processes.ts"
 import { freePort } from "../../../tests/support/servers/freePort.ts"
 import { type Order, processes, type Report, type Setup } from "./orders.ts"

@@ -1,8 +1,8 @@
 /** `pnpm lab attack`: checks that each attack succeeds without its defence, and fails with it. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { int, json, oneOf, print, seed, several, threads } from "../flags/flags.ts"
 import * as Pool from "../pool/pool.ts"
+import { int, json, oneOf, print, seed, several, threads } from "../shared/flags.ts"
 import { attacks } from "./attacks.ts"
 import { settings } from "./model.ts"
 import { figuresOf, type Run, summaryOf, tableOf } from "./report.ts"

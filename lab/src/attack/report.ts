@@ -1,5 +1,5 @@
 /** Turns the results of attacks into a table and into figures. */
-import { count, seconds, table } from "../output/table.ts"
+import { count, seconds, table } from "../shared/table.ts"
 import { type Claim, type Result, type Setting, titles, violations } from "./model.ts"
 import { maxHealMillis } from "./scenario.ts"
 

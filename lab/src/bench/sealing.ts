@@ -2,7 +2,7 @@
 import { SealedTransport, Transport } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Console, Effect, Redacted } from "effect"
-import * as Builds from "./builds.ts"
+import * as Builds from "../shared/builds.ts"
 import { measureAlone } from "./costs/sharedProcess.ts"
 import * as workloads from "./workloads.ts"
 

@@ -4,7 +4,7 @@
 import type { Member } from "@effect-gossip/core/Membership"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { Duration, Effect } from "effect"
-import { toSvg } from "../output/vega.ts"
+import { toSvg } from "../shared/plot.ts"
 
 interface Point {
   readonly event: string

@@ -1,5 +1,5 @@
 /** The columns that the tables of the epidemics share. */
-import { type Column, count, percent } from "../output/table.ts"
+import { type Column, count, percent } from "../shared/table.ts"
 import { type Figures, type Means, showEstimate } from "./figures.ts"
 
 /** A row with results. Published results have only some of the means, and no errors. */

@@ -1,8 +1,8 @@
 /** `pnpm lab direct-mail`: how many nodes direct mail misses if messages are lost, with and without anti-entropy. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { json, plot, print, seed, threads, write } from "../flags/flags.ts"
-import { count, table } from "../output/table.ts"
+import { json, plot, print, seed, threads, write } from "../shared/flags.ts"
+import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
 import type { DirectMail as Key } from "./keys.ts"

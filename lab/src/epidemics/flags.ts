@@ -1,6 +1,6 @@
 /** Flags of the commands that simulate epidemics. */
 import { Flag } from "effect/cli"
-import { int, isProbability, isWhole, several } from "../flags/flags.ts"
+import { int, isProbability, isWhole, several } from "../shared/flags.ts"
 import * as Spread from "./spread.ts"
 
 export const sizes = (initial: ReadonlyArray<number>) =>

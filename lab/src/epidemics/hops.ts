@@ -1,8 +1,8 @@
 /** `pnpm lab hops`: six degrees of separation. Counts the hops of one update for several fan-outs. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { isWhole, json, print, seed, several, threads } from "../flags/flags.ts"
-import { table } from "../output/table.ts"
+import { isWhole, json, print, seed, several, threads } from "../shared/flags.ts"
+import { table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
 import { printed, run } from "./runs.ts"

@@ -1,6 +1,6 @@
 /** Draws the results of the commands that simulate epidemics. */
 import type { Effect } from "effect"
-import { colored, even, logarithmic, render, renderRow } from "../output/vega.ts"
+import { colored, even, logarithmic, render, renderRow } from "../shared/plot.ts"
 import { get, type Name, roundMillis } from "./contenders.ts"
 import { type Figures, linkComparisons, type Means } from "./figures.ts"
 import {

@@ -1,8 +1,8 @@
 /** `pnpm lab push-then-pull`: payloads and rounds of push-then-pull. */
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { json, oneOf, plot, print, seed, several, threads, write } from "../flags/flags.ts"
-import { table } from "../output/table.ts"
+import { json, oneOf, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
 import { type PushThenPull as Key, theoryOf } from "./keys.ts"

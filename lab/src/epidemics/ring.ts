@@ -1,8 +1,8 @@
 /** `pnpm lab ring`: each node contacts only its successor. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { json, oneOf, plot, print, seed, several, threads, write } from "../flags/flags.ts"
-import { table } from "../output/table.ts"
+import { json, oneOf, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
 import { type Ring as Key, ringBound } from "./keys.ts"

@@ -1,8 +1,8 @@
 /** `pnpm lab rumor`: rumor mongering, compared with the tables of Demers et al. 1987. */
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { int, isWhole, json, plot, print, seed, several, threads, write } from "../flags/flags.ts"
-import { count, table } from "../output/table.ts"
+import { int, isWhole, json, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
 import { publishedOf, type Rumor as Key } from "./keys.ts"

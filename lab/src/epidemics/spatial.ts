@@ -1,8 +1,8 @@
 /** `pnpm lab spatial`: anti-entropy between two networks that share one link (Demers et al. 1987, §3). */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { int, json, plot, print, seed, threads, write } from "../flags/flags.ts"
-import { count, table } from "../output/table.ts"
+import { int, json, plot, print, seed, threads, write } from "../shared/flags.ts"
+import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import { linkComparisons, showEstimate } from "./figures.ts"
 import * as Flags from "./flags.ts"

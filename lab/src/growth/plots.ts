@@ -1,6 +1,6 @@
 /** Draws the curves of `pnpm lab growth`. */
 import type * as Effect from "effect/Effect"
-import { colors, renderRow } from "../output/vega.ts"
+import { colors, renderRow } from "../shared/plot.ts"
 import type { Curve, Point } from "./row.ts"
 
 /** A curve with its results. */

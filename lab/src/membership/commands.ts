@@ -3,7 +3,7 @@
  */
 import { Effect, Result, Schema } from "effect"
 import { Command, Flag } from "effect/cli"
-import { formatMillis } from "../flags/durations.ts"
+import { formatMillis } from "../shared/durations.ts"
 import {
   BadArguments,
   duration,
@@ -20,7 +20,7 @@ import {
   several,
   threads,
   write
-} from "../flags/flags.ts"
+} from "../shared/flags.ts"
 import * as Detection from "./detection.ts"
 import * as Experiments from "./experiments.ts"
 import * as Plots from "./plots.ts"

@@ -1,7 +1,7 @@
 /** Draws the results of the experiments on membership as SVG. */
 import type { Effect } from "effect"
-import { formatMillis } from "../flags/durations.ts"
-import { colored, decades, even, logarithmic, render, renderRow } from "../output/vega.ts"
+import { formatMillis } from "../shared/durations.ts"
+import { colored, decades, even, logarithmic, render, renderRow } from "../shared/plot.ts"
 import { type Cell, type LifeguardKey, lifeguardTotals, type LoadKey, type LossKey } from "./experiments.ts"
 import * as Protocols from "./protocols.ts"
 

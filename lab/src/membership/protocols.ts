@@ -6,7 +6,7 @@ import type { MembershipProtocol } from "@effect-gossip/core/Membership"
 import * as Swim from "@effect-gossip/core/Swim"
 import type * as Layer from "effect/Layer"
 import * as Result from "effect/Result"
-import { parseMillis } from "../flags/durations.ts"
+import { parseMillis } from "../shared/durations.ts"
 
 /** Options of a protocol, as they appear in flags and JSON. */
 export type Settings = { readonly [option: string]: string | number | boolean }

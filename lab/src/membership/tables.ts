@@ -1,6 +1,6 @@
 /** Formats the results of the experiments on membership. */
-import { formatMillis } from "../flags/durations.ts"
-import { type Column, count, percent, rate, seconds, table } from "../output/table.ts"
+import { formatMillis } from "../shared/durations.ts"
+import { type Column, count, percent, rate, seconds, table } from "../shared/table.ts"
 import type { Figures, Summary, Trial } from "./detection.ts"
 import type { Cell, LifeguardTotal, LoadKey, LossKey } from "./experiments.ts"
 import * as Protocols from "./protocols.ts"

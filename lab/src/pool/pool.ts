@@ -10,7 +10,7 @@ import type { Result } from "../attack/model.ts"
 import type { Trial as AttackTrial } from "../attack/scenario.ts"
 import type { Run, Setting } from "../epidemics/spread.ts"
 import type { Observation, Trial } from "../membership/detection.ts"
-import { count } from "../output/table.ts"
+import { count } from "../shared/table.ts"
 
 /** A job for a worker thread. */
 export type Job =

@@ -1,7 +1,7 @@
 /** Draws the results of `pnpm lab reconcile`. */
 import type { Effect } from "effect"
-import { count } from "../output/table.ts"
-import { colored, logarithmic, renderRow } from "../output/vega.ts"
+import { colored, logarithmic, renderRow } from "../shared/plot.ts"
+import { count } from "../shared/table.ts"
 import type { Figures, Setting } from "./measure.ts"
 
 /** A setting with its results. */

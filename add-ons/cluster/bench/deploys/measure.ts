@@ -6,7 +6,7 @@
  */
 import { Console, Effect, Option, Random, Record } from "effect"
 import * as Path from "node:path"
-import * as Builds from "../../../../lab/src/bench/builds.ts"
+import * as Builds from "../../../../lab/src/shared/builds.ts"
 import * as Postgres from "../../../tests/servers/postgres.ts"
 import * as Cluster from "./cluster.ts"
 import { type Figures, type Name, type Row, rows, seconds } from "./rows.ts"

@@ -1,7 +1,7 @@
 /** Starts a process of `pnpm add-ons bench soak`, and gives it orders. */
 import { Effect, Semaphore } from "effect"
 import * as Path from "node:path"
-import type { Build } from "../../../../lab/src/bench/builds.ts"
+import type { Build } from "../../../../lab/src/shared/builds.ts"
 import { startWorker } from "../../../../tests/support/processes.ts"
 import type { Load, Order, Orders } from "./orders.ts"
 

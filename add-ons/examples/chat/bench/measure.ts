@@ -4,7 +4,7 @@
  */
 import { Array as Arr, Console, Effect, FileSystem, Number as Num, Schedule } from "effect"
 import * as Path from "node:path"
-import * as Builds from "../../../../lab/src/bench/builds.ts"
+import * as Builds from "../../../../lab/src/shared/builds.ts"
 import { type Child, start } from "./child.ts"
 import type { Load, Sample, Work } from "./orders.ts"
 

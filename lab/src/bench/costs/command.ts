@@ -1,7 +1,7 @@
 /** The command `costs`, for a list of experiments. */
 import { Console, Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import { int, json, oneOrAll } from "../../flags/commonFlags.ts"
+import { int, json, oneOrAll } from "../../shared/commonFlags.ts"
 import type { Experiment } from "./experiment.ts"
 import { measure } from "./measure.ts"
 

@@ -2,7 +2,7 @@
 import type * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, type Scope } from "effect"
 import { run } from "../../../../tests/support/processes.ts"
-import type { Build } from "../builds.ts"
+import type { Build } from "../../shared/builds.ts"
 
 export type Measurement<A> = Effect.Effect<A, Error, NodeServices.NodeServices | Scope.Scope>
 

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
 import { startWorker } from "../../../../tests/support/processes.ts"
 import { freePort } from "../../../../tests/support/servers/freePort.ts"
-import type { Build } from "../builds.ts"
+import type { Build } from "../../shared/builds.ts"
 import * as Experiment from "./experiment.ts"
 import type { Order } from "./mapProcess.ts"
 

@@ -1,6 +1,6 @@
 /** `pnpm bench costs`: measures the costs of the built packages, and compares them with a peer or with a commit. */
 import { Console, Effect, Record } from "effect"
-import * as Builds from "../builds.ts"
+import * as Builds from "../../shared/builds.ts"
 import type { Bounds, Experiment, Measurement, Pair, Round, Row } from "./experiment.ts"
 
 const geometricMean = (values: ReadonlyArray<number>): number =>

@@ -1,7 +1,7 @@
 /** The CPU time of nodes that share one process. */
 import { Effect } from "effect"
 import * as Path from "node:path"
-import type { Build } from "../builds.ts"
+import type { Build } from "../../shared/builds.ts"
 import { figures, type Name, names } from "../workloads.ts"
 import * as Experiment from "./experiment.ts"
 

@@ -4,7 +4,7 @@ import * as Path from "node:path"
 import { pathToFileURL } from "node:url"
 import { build as bundle } from "rolldown"
 import { root } from "../../../../tests/support/processes.ts"
-import type { Build } from "../builds.ts"
+import type { Build } from "../../shared/builds.ts"
 import * as Experiment from "./experiment.ts"
 
 interface Startup {

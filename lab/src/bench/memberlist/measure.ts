@@ -4,7 +4,7 @@ import { CliError } from "effect/cli"
 import * as Os from "node:os"
 import * as Path from "node:path"
 import { isInstalled, run } from "../../../../tests/support/processes.ts"
-import * as Builds from "../builds.ts"
+import * as Builds from "../../shared/builds.ts"
 import * as Report from "./report.ts"
 import * as Scenarios from "./scenarios.ts"
 

@@ -1,6 +1,6 @@
 /** The rows of `pnpm bench memberlist`, and their table. */
 import { Record } from "effect"
-import { count, table } from "../../output/table.ts"
+import { count, table } from "../../shared/table.ts"
 import { messageSize } from "./cluster.ts"
 import { messageSeconds, type Options, type Samples } from "./scenarios.ts"
 

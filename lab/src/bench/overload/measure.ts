@@ -2,7 +2,7 @@
 import { Console, Effect } from "effect"
 import * as Path from "node:path"
 import { run } from "../../../../tests/support/processes.ts"
-import * as Builds from "../builds.ts"
+import * as Builds from "../../shared/builds.ts"
 import type { Figures, Scenario } from "./scenario.ts"
 
 export const scenarios: ReadonlyArray<Scenario> = ["start", "deploy"]

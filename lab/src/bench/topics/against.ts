@@ -4,7 +4,7 @@
  * The two builds run alternately, so that a change in the speed of the machine affects both. Each figure is a median.
  */
 import { Array, Console, Effect, Number, Order } from "effect"
-import * as Builds from "../builds.ts"
+import * as Builds from "../../shared/builds.ts"
 import * as Cluster from "./cluster.ts"
 import { maxPublishers, processes } from "./orders.ts"
 

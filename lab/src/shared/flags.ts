@@ -1,10 +1,10 @@
 /** Flags and output that all commands of the lab have in common. */
 import { Console, Option, Schema } from "effect"
 import { CliError, Flag } from "effect/cli"
-import type { Formatted } from "../output/table.ts"
 import * as Pool from "../pool/pool.ts"
 import { int } from "./commonFlags.ts"
 import { formatMillis, parseMillis } from "./durations.ts"
+import type { Formatted } from "./table.ts"
 
 export { int, json, plot, write } from "./commonFlags.ts"
 

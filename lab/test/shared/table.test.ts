@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { showEstimate } from "../../src/epidemics/figures.ts"
-import type { print } from "../../src/flags/flags.ts"
-import { type Column, count, table } from "../../src/output/table.ts"
+import type { print } from "../../src/shared/flags.ts"
+import { type Column, count, table } from "../../src/shared/table.ts"
 
 describe("a table of the lab", () => {
   const rows = [{ mode: "push", mean: 12.34, error: 0.05 }, { mode: "pull", mean: 9, error: 0 }]
