@@ -9,23 +9,40 @@ import {
   Membership,
   PushThenPull,
   RumorMongering,
+  SealedTransport,
   Strategy,
   Swim,
   Topic
 } from "@effect-gossip/core"
 import { Broadcast } from "@effect-gossip/core/Broadcast"
-import type { LocalNode } from "@effect-gossip/core/LocalNode"
 import { UdpTransport } from "@effect-gossip/transport-udp"
-import { Context, Duration, Effect, Exit, Layer, References, Schedule, Schema, Scope, Stream } from "effect"
+import {
+  Context,
+  Effect,
+  Exit,
+  Layer,
+  Record,
+  type Redacted,
+  References,
+  Schedule,
+  Schema,
+  Scope,
+  Stream
+} from "effect"
+import { Command, Flag } from "effect/cli"
 import { combine } from "../../../packages/core/src/broadcast/internal/strategies/spreadReport.ts"
 import * as MedianCounter from "../epidemics/medianCounter.ts"
 import * as Piggyback from "../epidemics/piggyback.ts"
+import { allHold, type Check, checksTable, report } from "../shared/checks.ts"
+import { int, json } from "../shared/commonFlags.ts"
+import { max, median, quantile } from "../shared/statistics.ts"
+import { cpuMillis } from "../shared/usage.ts"
 
 class Load extends Topic.Service<Load>()("bench/Load", {
   payload: Schema.Struct({ n: Schema.Int, body: Schema.Uint8Array })
 }) {}
 
-export const strategies = {
+const strategies = {
   "direct-mail-with-repair": DirectMailWithRepair.layer(),
   "direct-mail": DirectMail.layer(),
   "rumor-mongering": RumorMongering.layer(),
@@ -34,49 +51,36 @@ export const strategies = {
   piggyback: Layer.succeed(Strategy.Strategy, Piggyback.make())
 }
 
-export type Strategy = keyof typeof strategies
+const defaultStrategy = "direct-mail-with-repair"
 
-export interface Options {
+interface Options {
   readonly nodes: number
   readonly publishes: number
   /** Size of a payload, in bytes. */
   readonly size: number
-  readonly strategy: Strategy
-  /** Delay between one message reaching all nodes and the next message being published. */
-  readonly pause: Duration.Input
-  /** Makes a node. Default: `Gossip.layer` with `Swim`, without a cluster key. */
-  readonly node?: (name: string, seed: string | undefined) => ReturnType<typeof plainNode>
+  readonly strategy: keyof typeof strategies
+  /** Milliseconds between one message reaching all nodes and the next message being published. */
+  readonly pause: number
+  readonly keys: Redacted.Redacted | undefined
 }
 
 /** Maximum time until a message has reached all nodes. */
-const timeout = Duration.seconds(10)
+const timeoutMillis = 10_000
 
 /** Size of the payload without its body, in bytes. */
 const overhead = 16
-
-const quantile = (sorted: ReadonlyArray<number>, share: number): number =>
-  sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)]!
-
-const median = (values: Array<number>): number => quantile(values.sort((a, b) => a - b), 0.5)
-
-const round = (value: number, digits = 2): number => Number(value.toFixed(digits))
-
-const plainNode = (
-  name: string,
-  seed: string | undefined
-): Layer.Layer<Broadcast | LocalNode | Membership.Membership, Error> =>
-  Gossip.layer({ name, ...(seed !== undefined && { seeds: [seed] }) }).pipe(
-    Layer.provide([Swim.layer(), UdpTransport.layer({ host: "127.0.0.1", port: 0 })])
-  )
 
 /** Starts a node in its own scope, so that all nodes can leave at the same time. */
 const start = Effect.fnUntraced(function*(
   scope: Scope.Scope,
   name: string,
   seed: string | undefined,
-  { node = plainNode, strategy }: Options
+  { keys, strategy }: Options
 ) {
-  const layer = Load.layer.pipe(Layer.provideMerge(Layer.provide(node(name, seed), strategies[strategy])))
+  const node = Gossip.layer({ name, keys, seeds: seed === undefined ? undefined : [seed] }).pipe(
+    Layer.provide([strategies[strategy], Swim.layer(), UdpTransport.layer({ host: "127.0.0.1", port: 0 })])
+  )
+  const layer = Layer.provideMerge(Load.layer, node)
   return yield* Layer.buildWithScope(layer, yield* Scope.fork(scope, "sequential"))
 })
 
@@ -126,18 +130,13 @@ const listen = Effect.fnUntraced(function*(nodes: ReadonlyArray<Node>) {
         })
         const began = performance.now()
         yield* publish
-        yield* Effect.timeoutOption(all, timeout)
+        yield* Effect.timeoutOption(all, timeoutMillis)
         return times.map((time) => time - began)
       })
   }
 })
 
-const cpuMillis = (): number => {
-  const { system, user } = process.cpuUsage()
-  return (system + user) / 1000
-}
-
-export const measure = Effect.fnUntraced(
+const measure = Effect.fnUntraced(
   function*(options: Options) {
     const { publishes, size, strategy } = options
     const scope = yield* Effect.acquireRelease(Scope.make("parallel"), (scope) => Scope.close(scope, Exit.void))
@@ -163,8 +162,8 @@ export const measure = Effect.fnUntraced(
       const times = yield* heard.timesOf(n, Effect.orDie(publisher.publish({ n, body })))
       cpu.push(cpuMillis() - cpuBefore)
       if (times.length === nodes.length) complete++
-      // use an infinite delay for each node that has not received the message
-      while (times.length < nodes.length) times.push(Infinity)
+      // a node that has not received the message counts with the timeout
+      while (times.length < nodes.length) times.push(timeoutMillis)
       quantiles.t50.push(quantile(times, 0.5))
       quantiles.t99.push(quantile(times, 0.99))
       quantiles.t100.push(quantile(times, 1))
@@ -178,16 +177,17 @@ export const measure = Effect.fnUntraced(
       nodes: nodes.length,
       publishes,
       complete,
-      t50Ms: round(median(quantiles.t50)),
-      t99Ms: round(median(quantiles.t99)),
-      t100Ms: round(median(quantiles.t100)),
-      t100WorstMs: round(Math.max(...quantiles.t100)),
+      t50Ms: median(quantiles.t50),
+      // among fewer than 100 nodes, 99% of them are all of them
+      t99Ms: nodes.length < 100 ? null : median(quantiles.t99),
+      t100Ms: median(quantiles.t100),
+      t100WorstMs: max(quantiles.t100),
       // measure CPU time, because other processes hardly affect it
-      cpuMsPerPublish: round(median(cpu)),
-      payloadPerNode: round((after.payloadMessages - before.payloadMessages) / each, 4),
-      redundantPerNode: round((after.redundant - before.redundant) / each, 4),
-      controlMessagesPerNode: round((after.controlMessages - before.controlMessages) / each, 2),
-      controlBytesPerNode: round((after.controlBytes - before.controlBytes) / each, 1),
+      cpuMsPerPublish: median(cpu),
+      payloadPerNode: (after.payloadMessages - before.payloadMessages) / each,
+      redundantPerNode: (after.redundant - before.redundant) / each,
+      controlMessagesPerNode: (after.controlMessages - before.controlMessages) / each,
+      controlBytesPerNode: (after.controlBytes - before.controlBytes) / each,
       delivered: heard.copies(),
       strategy
     }
@@ -195,3 +195,45 @@ export const measure = Effect.fnUntraced(
   Effect.scoped,
   Effect.provideService(References.MinimumLogLevel, "Warn")
 )
+
+const checksOf = (figures: Effect.Success<ReturnType<typeof measure>>): ReadonlyArray<Check> => [
+  { title: "reached all nodes", value: figures.complete, unit: "messages", atLeast: figures.publishes },
+  { title: "time to half of the nodes, median", value: figures.t50Ms, unit: "ms" },
+  ...figures.t99Ms === null ? [] : [{ title: "time to 99% of the nodes, median", value: figures.t99Ms, unit: "ms" }],
+  { title: "time to all nodes, median", value: figures.t100Ms, unit: "ms" },
+  { title: "time to all nodes, slowest message", value: figures.t100WorstMs, unit: "ms" },
+  { title: "CPU time of all nodes, median", value: figures.cpuMsPerPublish, unit: "ms" },
+  {
+    title: "copies of a message",
+    value: figures.payloadPerNode,
+    unit: "per node",
+    // the strategies that gossip send several copies on purpose
+    atMost: figures.strategy === defaultStrategy ? 1.1 : undefined
+  },
+  { title: "redundant copies", value: figures.redundantPerNode, unit: "per node" },
+  { title: "control messages", value: figures.controlMessagesPerNode, unit: "per node" },
+  { title: "control bytes", value: figures.controlBytesPerNode, unit: "per node" }
+]
+
+export const broadcastCommand = Command.make(
+  "broadcast",
+  {
+    nodes: int("nodes", "Nodes, each on UDP in this process", 2, 500, 64),
+    publishes: int("publishes", "How many messages are published, one after another", 1, 100_000, 100),
+    size: int("size", "Bytes of a payload", 16, 1_000_000, 100),
+    pause: int("pause", "Milliseconds between a message that has arrived everywhere and the next", 0, 60_000, 50),
+    strategy: Flag.Literals("strategy", Record.keys(strategies)).pipe(
+      Flag.withDescription("Spread the messages with this strategy"),
+      Flag.withDefault(defaultStrategy)
+    ),
+    key: Flag.Boolean("key").pipe(Flag.withDescription("Give the nodes a cluster key"), Flag.withDefault(false)),
+    json
+  },
+  Effect.fnUntraced(function*({ json, key, ...options }) {
+    const keys = key ? yield* SealedTransport.generateKey : undefined
+    const figures = yield* measure({ ...options, keys })
+    const checks = checksOf(figures)
+    const title = `Messages of ${options.size} bytes among ${options.nodes} nodes on UDP, with ${options.strategy}`
+    yield* report({ tables: [checksTable(title, checks)], figures, holds: allHold(checks) }, json)
+  })
+).pipe(Command.withDescription("Measure how soon a message reaches many nodes over UDP: about 20 seconds"))

@@ -2,24 +2,25 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as VirtualTime from "@effect-gossip/testkit/VirtualTime"
 import { Duration, Effect } from "effect"
+import { Command, Flag } from "effect/cli"
 import { TestClock } from "effect/testing"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
+import { alternate, checksTable, report } from "../shared/checks.ts"
+import { int, json } from "../shared/commonFlags.ts"
+import { median } from "../shared/statistics.ts"
+import { cpuMillis, liveHeapBytes } from "../shared/usage.ts"
 
-setFlagsFromString("--expose-gc")
-const gc = runInNewContext("gc") as () => void
-
-const heap = (): number => {
-  gc()
-  return process.memoryUsage().heapUsed
+/** Does the same as the flag `--expose-gc`, which `liveHeapBytes` needs. */
+const exposeGc = (): void => {
+  setFlagsFromString("--expose-gc")
+  globalThis.gc = runInNewContext("gc")
 }
 
-const round = (value: number, digits = 2): number => Number(value.toFixed(digits))
-
 /** Runs the cluster, and returns its costs. Times are in milliseconds; `formed` and `known` are virtual times. */
-export const cluster = (options: { readonly nodes: number; readonly seconds: number; readonly seed: string }) => {
+const cluster = (options: { readonly nodes: number; readonly seconds: number; readonly seed: string }) => {
   const { nodes, seconds, seed } = options
-  const heapBefore = heap()
+  const heapBefore = liveHeapBytes()
   // allow access to the host's clock, which is needed to time the simulator
   const simulation = { nodes, seed, atMost: "10 hours", hostAccess: "allow" } as const
   return Simulation.runSync(simulation, (sim) =>
@@ -34,14 +35,13 @@ export const cluster = (options: { readonly nodes: number; readonly seconds: num
       const formedWallMillis = lap()
       // wait until the join updates have stopped spreading
       yield* sim.advance("60 seconds")
-      const bytesPerNode = (heap() - heapBefore) / nodes
+      const bytesPerNode = (liveHeapBytes() - heapBefore) / nodes
       const before = sim.network.totals()
       lap()
-      const cpuBefore = process.cpuUsage()
+      const cpuBefore = cpuMillis()
       yield* sim.advance(seconds * 1000)
       const idleWallMillis = lap()
-      const idleCpu = process.cpuUsage(cpuBefore)
-      const idleCpuMillis = (idleCpu.user + idleCpu.system) / 1000
+      const idleCpuMillis = cpuMillis() - cpuBefore
       const after = sim.network.totals()
       yield* Effect.forEach(sim.nodes.filter((_, index) => index % 10 === 5), (node) => sim.crash(node.name), {
         discard: true
@@ -53,18 +53,18 @@ export const cluster = (options: { readonly nodes: number; readonly seconds: num
         nodes,
         seed,
         formedMillis: Duration.toMillis(formed),
-        formedWallMillis: round(formedWallMillis, 0),
+        formedWallMillis,
         idleSeconds: seconds,
-        idleWallMillisPerSecond: round(idleWallMillis / seconds),
-        nodeSecondsPerSecond: round(nodes * seconds / (idleWallMillis / 1000), 0),
+        idleWallMillisPerSecond: idleWallMillis / seconds,
+        nodeSecondsPerSecond: nodes * seconds / (idleWallMillis / 1000),
         // measure CPU time, because other processes hardly affect it
-        nodeSecondsPerCpuSecond: round(nodes * seconds / (idleCpuMillis / 1000), 0),
-        idleDatagramsPerNodeSecond: round((after.datagramsSent - before.datagramsSent) / nodes / seconds),
-        idleBytesPerNodeSecond: round((after.datagramBytesSent - before.datagramBytesSent) / nodes / seconds),
+        nodeSecondsPerCpuSecond: nodes * seconds / (idleCpuMillis / 1000),
+        idleDatagramsPerNodeSecond: (after.datagramsSent - before.datagramsSent) / nodes / seconds,
+        idleBytesPerNodeSecond: (after.datagramBytesSent - before.datagramBytesSent) / nodes / seconds,
         crashed: nodes - sim.running().length,
         crashKnownByAllMillis: Duration.toMillis(known),
-        crashKnownByAllWallMillis: round(knownWallMillis, 0),
-        bytesPerNode: round(bytesPerNode, 0),
+        crashKnownByAllWallMillis: knownWallMillis,
+        bytesPerNode,
         traceHash: sim.network.traceHash()
       }
     }))
@@ -81,26 +81,48 @@ const sleepers = Effect.forEach(
  * Runs the same sleeping fibers in virtual time and under Effect's `TestClock`. Returns how many times faster virtual
  * time is.
  */
-export const speedup = async (runs: number) => {
+const speedup = Effect.gen(function*() {
   const program = Effect.scoped(Effect.andThen(sleepers, TestClock.adjust("10 seconds")))
-  const median = (values: Array<number>) => values.sort((a, b) => a - b)[values.length >> 1]!
-  const virtual: Array<number> = []
-  const test: Array<number> = []
-  for (let run = 0; run <= runs; run++) {
-    let start = performance.now()
-    VirtualTime.runSync(program)
-    const virtualMillis = performance.now() - start
-    start = performance.now()
-    await Effect.runPromise(Effect.provide(program, TestClock.layer()))
-    const testMillis = performance.now() - start
-    // the first run of each clock warms up the process
-    if (run === 0) continue
-    virtual.push(virtualMillis)
-    test.push(testMillis)
-  }
-  return {
-    virtualTimeMillis: round(median(virtual)),
-    testClockMillis: round(median(test)),
-    speedupOverTestClock: round(median(test) / median(virtual))
-  }
-}
+  const rounds = yield* alternate("sleeping fibers", 6, {
+    virtualTime: Effect.timed(Effect.sync(() => VirtualTime.runSync(program))),
+    testClock: Effect.timed(Effect.provide(program, TestClock.layer()))
+  })
+  // the first round only warms up the process
+  const millisOf = (clock: keyof typeof rounds) =>
+    median(rounds[clock].slice(1).map(([time]) => Duration.toMillis(time)))
+  const virtualTimeMillis = millisOf("virtualTime")
+  const testClockMillis = millisOf("testClock")
+  return { virtualTimeMillis, testClockMillis, speedupOverTestClock: testClockMillis / virtualTimeMillis }
+})
+
+export const simCommand = Command.make(
+  "sim",
+  {
+    nodes: int("nodes", "Nodes of the cluster", 2, 2000, 200),
+    seconds: int("seconds", "Virtual seconds of idling that are measured", 1, 3600, 60),
+    seed: Flag.String("seed").pipe(
+      Flag.withDescription("Take all randomness from this seed"),
+      Flag.withDefault("bench")
+    ),
+    json
+  },
+  Effect.fnUntraced(function*({ json, ...options }) {
+    exposeGc()
+    const figures = { ...cluster(options), ...yield* speedup }
+    const rows = [
+      { title: "the cluster forms", value: figures.formedMillis, unit: "virtual ms" },
+      { title: "the cluster forms", value: figures.formedWallMillis, unit: "real ms" },
+      { title: "an idle virtual second", value: figures.idleWallMillisPerSecond, unit: "real ms" },
+      { title: "a second of CPU time simulates", value: figures.nodeSecondsPerCpuSecond, unit: "s of one idle node" },
+      { title: "an idle node sends", value: figures.idleDatagramsPerNodeSecond, unit: "datagrams/s" },
+      { title: "an idle node sends", value: figures.idleBytesPerNodeSecond, unit: "B/s" },
+      { title: "all know that a tenth has crashed", value: figures.crashKnownByAllMillis, unit: "virtual ms" },
+      { title: "all know that a tenth has crashed", value: figures.crashKnownByAllWallMillis, unit: "real ms" },
+      { title: "heap of a node", value: figures.bytesPerNode, unit: "B" },
+      { title: "speed of virtual time", value: figures.speedupOverTestClock, unit: "× TestClock" }
+    ]
+    const title = `A simulated cluster of ${options.nodes} nodes, with the trace hash ${figures.traceHash}`
+    const howToRead = "The virtual times and the traffic depend only on the seed. The real times depend on the machine."
+    yield* report({ tables: [checksTable(title, rows, howToRead)], figures }, json)
+  })
+).pipe(Command.withDescription("Measure the speed of the simulator, while a cluster forms, idles and loses nodes"))

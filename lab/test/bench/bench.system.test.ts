@@ -18,7 +18,8 @@ describe("pnpm bench", () => {
     const figures = JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number }
     const { complete, controlBytesPerNode, nodes, payloadPerNode, publishes, t100Ms, t50Ms, t99Ms } = figures
     assert.deepStrictEqual({ nodes, publishes, complete }, { nodes: 8, publishes: 20, complete: 20 })
-    assert(0 < t50Ms! && t50Ms! <= t99Ms! && t99Ms! <= t100Ms!, stdout)
+    assert(0 < t50Ms! && t50Ms! <= t100Ms!, stdout)
+    assert.isNull(t99Ms, "8 nodes have no 99th percentile")
     // each node except the publisher needs one copy, and hardly any node gets a second one
     assert.isAtLeast(payloadPerNode!, 7 / 8)
     assert.isBelow(payloadPerNode!, 1.1)
@@ -27,22 +28,22 @@ describe("pnpm bench", () => {
     assert.isBelow(controlBytesPerNode!, 100)
   })
 
-  it("replication prints one JSON object on the last line, and loses no write", () => {
-    const args = ["--nodes", "3", "--keys", "1000", "--writes-per-second", "300", "--seconds", "2", "--json"]
-    const { status, stderr, stdout } = bench("replication", ...args)
-    assert.strictEqual(status, 0, stderr)
-    const figures = JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number }
-    const { joinMs, keys, lost, nodes, written } = figures
-    assert.deepStrictEqual({ nodes, keys, written, lost }, { nodes: 3, keys: 1000, written: 600, lost: 0 })
-    assert.isAbove(joinMs!, 0)
+  it("exits with 1 if a target is missed, and still prints the figures", () => {
+    // With two nodes in each zone, a gateway can save only half of the bytes. The simulation is deterministic.
+    const { output, status, stdout } = bench("zones", "--nodes", "2", "--json")
+    assert.strictEqual(status, 1, output)
+    const { bytesPerMessage, holds, lostMessages } = JSON.parse(stdout.trim().split("\n").at(-1)!)
+    assert.deepStrictEqual([holds, bytesPerMessage.holds, lostMessages.holds], [false, false, true])
   })
 
   it.runIf(isClone)("costs compares a single row with a commit, and prints it on the last line", () => {
     const args = ["--against", "HEAD", "--only", "cpuPerJoiningNode", "--rounds", "2", "--json"]
     const { status, stderr, stdout } = bench("costs", ...args)
-    assert.strictEqual(status, 0, stdout + stderr)
+    assert.include(stdout, "holds", stderr)
     const { cpuPerJoiningNode: row, ...rest } = JSON.parse(stdout.trim().split("\n").at(-1)!)
     assert.deepStrictEqual(rest, { holds: row.ratio <= 1.1 })
+    // a noisy machine can miss the target, so the status only has to agree with the verdict
+    assert.strictEqual(status, row.holds ? 0 : 1, stderr)
     assert.deepStrictEqual([row.against, row.ratios.length], ["HEAD", 2])
     assert.isAbove(Math.min(row.reference, row.now), 0)
   })
@@ -53,6 +54,7 @@ describe("pnpm bench", () => {
     assert.strictEqual(status, 0, output)
     const { cpuPerJoiningNode: row, holds } = JSON.parse(stdout.trim().split("\n").at(-1)!)
     assert.deepStrictEqual([Object.keys(row), holds], [["now", "holds"], true])
+    assert.isNull(row.holds, "a row without a bound has no verdict")
     assert.isAbove(row.now, 0)
   })
 

@@ -16,6 +16,10 @@ describe("a row of pnpm bench costs", () => {
     assert.include(compare(rounds(89, 89), bounds), { holds: false, roundsAgree: true })
   })
 
+  it("has no verdict without a bound", () => {
+    assert.isNull(compare(rounds(500), {}).holds)
+  })
+
   it("reports noise, and drops no round", () => {
     assert.include(against100(100, 130), { holds: false, roundsAgree: false })
   })

@@ -1,7 +1,9 @@
 /** The command `costs`, for a list of experiments. */
-import { Console, Effect, Option } from "effect"
+import { Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
+import { report } from "../../shared/checks.ts"
 import { int, json, oneOrAll } from "../../shared/commonFlags.ts"
+import { settle } from "../settle.ts"
 import type { Experiment } from "./experiment.ts"
 import { measure } from "./measure.ts"
 
@@ -15,7 +17,7 @@ export const costsCommand = (experiments: ReadonlyArray<Experiment>, duration: s
       ),
       only: oneOrAll(
         "only",
-        "Measure only this row. Repeat the flag for more rows",
+        "Measure only these rows",
         experiments.flatMap(({ rows }) => Object.keys(rows))
       ),
       rounds: int("rounds", "How often each row is measured. With 0, each row has its own number", 0, 100, 0),
@@ -26,24 +28,25 @@ export const costsCommand = (experiments: ReadonlyArray<Experiment>, duration: s
         1_000_000,
         1_000_000
       ),
+      settle,
       json
     },
-    Effect.fn(function*({ against, json, keys, only, rounds }) {
-      const options = { only, keys, against: Option.getOrUndefined(against), rounds: rounds || undefined }
-      const figures = yield* measure(experiments, options)
-      if (json) yield* Console.log(JSON.stringify(figures))
+    Effect.fn(function*({ against, json, keys, only, rounds, settle }) {
+      const options = { only, keys, settle, against: Option.getOrUndefined(against), rounds: rounds || undefined }
+      yield* report(yield* measure(experiments, options), json)
     })
   ).pipe(
-    Command.withDescription(`Measures the costs of the built packages.
+    Command.withDescription(`Measure the costs of the built packages.
 
-  Without --against, a row prints its own figure. Some rows also have a bound against a
-  peer, such as the start of a program that only imports Effect. With --against, each row
-  is compared with that commit instead, and holds if it is at most 10% worse.
+  Without --against, a row prints its own figure. Some rows have a bound, either for that
+  figure or against a peer, such as the start of a program that only imports Effect. In a
+  row without a bound, "holds" is null. With --against, each row is compared with that
+  commit instead, and holds if it is at most 10% worse.
 
   Each round measures both sides once, in new processes. A row holds if the geometric mean
   of the ratios is within its bound. No round is dropped.
 
   If only some rounds are within the bound, the row says "within noise" and "roundsAgree"
   is false. Repeat such a row with more rounds.`),
-    Command.withShortDescription(`CPU time and memory: ${duration}, and longer with --against`)
+    Command.withShortDescription(`Measure CPU time, memory and rates: ${duration}, and longer with --against`)
   )

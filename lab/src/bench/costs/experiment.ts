@@ -3,28 +3,17 @@ import type * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, type Scope } from "effect"
 import { run } from "../../../../tests/support/processes.ts"
 import type { Build } from "../../shared/builds.ts"
+import type { Target } from "../../shared/checks.ts"
 
 export type Measurement<A> = Effect.Effect<A, Error, NodeServices.NodeServices | Scope.Scope>
-
-/** A figure, and the figure that it is compared with, if there is one. */
-export interface Pair<A = number> {
-  readonly now: A
-  readonly reference?: A | undefined
-}
-
-/** Bounds for `now / reference`. A row without bounds always holds. */
-export interface Bounds {
-  readonly atMost?: number
-  readonly atLeast?: number
-}
 
 export interface Row {
   readonly title: string
   readonly unit: string
   /** Without this field, a lower figure is better. */
   readonly isHigherBetter?: boolean
-  /** Names the reference that the experiment measures itself. With `--against`, the commit takes its place. */
-  readonly peer?: Bounds & { readonly title: string }
+  /** Bounds the ratio to the peer if the peer measures this row, and otherwise the figure itself. */
+  readonly target?: Target
 }
 
 export interface Round {
@@ -32,8 +21,8 @@ export interface Round {
   readonly build: Build
   /** The value of `--keys`: the size of a map. */
   readonly keys: number
-  /** Runs a measurement and that of its peer, one after the other. With `--against`, it leaves out the peer. */
-  readonly withPeer: <A>(own: Measurement<A>, peer: Measurement<A> | undefined) => Measurement<Pair<A>>
+  /** The value of `--settle`: the seconds that an idle process runs before it is measured. */
+  readonly settle: number
 }
 
 /** One round of an experiment measures all of its rows. */
@@ -41,7 +30,16 @@ export interface Experiment<Name extends string = string> {
   readonly rows: Record<Name, Row>
   /** The default of `--rounds`. Without this field, it is 4. */
   readonly rounds?: number
-  readonly measure: (round: Round) => Measurement<Record<Name, Pair>>
+  /** Whether the processes only wait. All such experiments run at the same time, because each one takes minutes. */
+  readonly isIdle?: boolean
+  readonly measure: (round: Round) => Measurement<Record<Name, number>>
+  /** Another variant, with which some rows are compared. With `--against`, the commit takes its place. */
+  readonly peer?: Peer<NoInfer<Name>> | undefined
+}
+
+interface Peer<Name extends string> {
+  readonly title: string
+  readonly measure: (round: Round) => Measurement<Partial<Record<Name, number>>>
 }
 
 /** Checks that an experiment measures each of its rows. */

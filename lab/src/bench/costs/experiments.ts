@@ -4,10 +4,12 @@ import { idle } from "./idle.ts"
 import { maps } from "./maps.ts"
 import { sharedProcess } from "./sharedProcess.ts"
 import { startup } from "./startup.ts"
+import { topics } from "./topics.ts"
 
 export const experiments: ReadonlyArray<Experiment> = [
-  startup,
   ...idle,
+  startup,
+  ...topics,
   ...maps,
   ...sharedProcess
 ]

@@ -12,6 +12,7 @@ import * as ManagedRuntime from "effect/ManagedRuntime"
 import * as References from "effect/References"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
+import { liveHeapBytes } from "../../shared/usage.ts"
 
 class Entries extends ReplicatedMap.Service<Entries>()("bench/Entries", { key: Schema.String, value: Schema.String }) {}
 
@@ -51,12 +52,7 @@ const orders = {
       const next = () => Array.from({ length: Math.min(250, count - written) }, () => entryAt(written++))
       return Effect.whileLoop({ while: () => written < count, body: () => setAll(next()), step: constVoid })
     }),
-  /** Returns the bytes of the heap after a garbage collection. */
-  heap: () =>
-    Effect.sync(() => {
-      gc!()
-      return process.memoryUsage().heapUsed
-    })
+  heap: () => Effect.sync(liveHeapBytes)
 }
 
 export interface Order {

@@ -55,31 +55,31 @@ const join = Effect.fnUntraced(function*(build: Build, keys: number) {
   for (let count = 0; count < keys; count += maxWrites) yield* writer("fill", Math.min(keys, count + maxWrites))
   const heapPerKey = (ask: typeof writer) => Effect.map(ask("heap"), (bytes) => (bytes - empty) / keys)
   const joiner = yield* start(1)
-  const seconds = yield* secondsOf(joiner("awaitKeys", keys))
-  return { seconds, writerHeap: yield* heapPerKey(writer), joinerHeap: yield* heapPerKey(joiner) }
+  const firstSync = yield* secondsOf(joiner("awaitKeys", keys))
+  return { firstSync, writerHeap: yield* heapPerKey(writer), joinerHeap: yield* heapPerKey(joiner) }
 })
 
 export const maps = [
   Experiment.make({
     rows: { mapWrites: { title: "map writes, 64 writers, 3 processes", unit: "/s", isHigherBetter: true } },
-    measure: ({ build, keys }) => Effect.map(writesPerSecond(build, keys, "write"), (now) => ({ mapWrites: { now } }))
+    measure: ({ build, keys }) => Effect.map(writesPerSecond(build, keys, "write"), (mapWrites) => ({ mapWrites }))
   }),
   Experiment.make({
     rows: { singleWriter: { title: "map writes, 1 writer, 3 processes", unit: "/s", isHigherBetter: true } },
     rounds: 2,
     measure: ({ build, keys }) =>
-      Effect.map(writesPerSecond(build, keys, "writeAlone"), (now) => ({ singleWriter: { now } }))
+      Effect.map(writesPerSecond(build, keys, "writeAlone"), (singleWriter) => ({ singleWriter }))
   }),
   Experiment.make({
     rows: {
-      joinerHeap: { title: "heap of a joiner, for each key", unit: "B", peer: { title: "the writer", atMost: 1.1 } },
+      joinerHeap: { title: "heap of a joiner, for each key", unit: "B", target: { atMost: 1.1 } },
       firstSync: { title: "first sync of a joiner", unit: "s" }
     },
     rounds: 2,
-    measure: ({ build, keys }) =>
-      Effect.map(join(build, keys), ({ joinerHeap, seconds, writerHeap }) => ({
-        joinerHeap: { now: joinerHeap, reference: writerHeap },
-        firstSync: { now: seconds }
-      }))
+    measure: ({ build, keys }) => join(build, keys),
+    peer: {
+      title: "the writer",
+      measure: ({ build, keys }) => Effect.map(join(build, keys), ({ writerHeap }) => ({ joinerHeap: writerHeap }))
+    }
   })
 ]

@@ -1,8 +1,9 @@
 /**
  * A cluster of real processes on the loopback interface. The same code drives the programs of both libraries.
  *
- * A process reads its name, its port, its seed and its key from the `GOSSIP_` variables. It then reads orders from its
- * standard input, and prints events. Each event ends with its time, in milliseconds since 1970.
+ * A process reads its name, its port, its seed and its key from the `GOSSIP_` variables, and how it spreads a
+ * message from `SPREAD`. It then reads orders from its standard input, and prints events. Each event ends with its time,
+ * in milliseconds since 1970.
  *
  * ```text
  * order           event
@@ -14,13 +15,20 @@
  * usage ID        usage ID CPU_MICROS BYTES      its CPU time and its sent bytes so far
  * ```
  */
-import { Array, Effect, FileSystem } from "effect"
+import { Array, Effect, FileSystem, Option } from "effect"
 import { randomBytes, randomUUID } from "node:crypto"
 import { type Child, run, startCommand } from "../../../../tests/support/processes.ts"
 import { freePort } from "../../../../tests/support/servers/freePort.ts"
 
 /** The path of a program, followed by its arguments. */
 export type Program = readonly [string, ...ReadonlyArray<string>]
+
+/**
+ * - `direct`: the origin sends the message to each member. That is our default, and `SendBestEffort` in memberlist.
+ * - `gossip`: memberlist gossips with its defaults, and our nodes send as many copies at the same rate.
+ * - `rumorMongering`: our nodes use `RumorMongering` with its defaults.
+ */
+export type Spread = "direct" | "gossip" | "rumorMongering"
 
 export type Cluster = Effect.Success<ReturnType<typeof start>>
 
@@ -33,6 +41,9 @@ interface Process {
 
 /** The size of a message, in bytes. */
 export const messageSize = 100
+
+/** A delivery is incomplete if some process lacks the message after this time. */
+export const deliveryLimitMillis = 5000
 
 const timeLimit = "2 minutes"
 
@@ -74,12 +85,13 @@ const usageOf = Effect.fnUntraced(function*(member: Process) {
 })
 
 /** Starts the processes of a new cluster. They are killed when the scope closes, even if they are frozen. */
-export const start = Effect.fnUntraced(function*([command, ...args]: Program, size: number) {
+export const start = Effect.fnUntraced(function*([command, ...args]: Program, size: number, spread: Spread = "direct") {
   const key = randomBytes(32).toString("base64")
   const seedPort = yield* freePort
   const started: Array<Process> = []
   /** The time at which each process was killed or frozen, by its name. */
   const stoppedAt = new Map<string, number>()
+  let published = 0
   const running = () => started.filter(({ name }) => !stoppedAt.has(name))
 
   const startProcess = Effect.fnUntraced(function*(index: number) {
@@ -89,6 +101,8 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
       GOSSIP_PORT: String(index === 0 ? seedPort : yield* freePort),
       GOSSIP_SEEDS: `127.0.0.1:${seedPort}`,
       GOSSIP_KEYS: key,
+      SPREAD: spread,
+      PROCESSES: String(size),
       // This cache would shorten our start, but it is not a default of Node.js.
       NODE_COMPILE_CACHE: undefined
     }
@@ -117,14 +131,21 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
     /** The resident memory of each running process, in bytes. */
     memory: Effect.suspend(() => Effect.forEach(running(), memoryOf)),
 
-    /** Publishes a message, and returns the milliseconds until all other processes have it. */
+    /** Lets the next process publish. Returns the milliseconds until all others have the message, if they get it. */
     publish: Effect.gen(function*() {
       // The text is random, because memberlist compresses its datagrams.
       const text = randomBytes(messageSize).toString("base64url").slice(0, messageSize)
-      const origin = running().at(-1)!
+      const origin = running()[published % running().length]!
+      published++
       yield* origin.child.type(`publish ${text}`)
-      const receivedAt = yield* awaitAll(othersThan(origin), `received ${text}`)
-      return receivedAt - (yield* awaitAll([origin], `published ${text}`))
+      // The events carry their own times. Search for them later, so that the search takes no CPU time from the delivery.
+      yield* Effect.sleep("50 millis")
+      const publishedAt = yield* awaitAll([origin], `published ${text}`)
+      const receivedAt = yield* Effect.timeoutOption(
+        awaitAll(othersThan(origin), `received ${text}`),
+        deliveryLimitMillis
+      )
+      return Option.map(receivedAt, (time) => time - publishedAt)
     }),
 
     /** Starts a further process, and returns the milliseconds until all others know it. */

@@ -1,12 +1,14 @@
 /**
- * One process of effect-gossip in `pnpm bench memberlist`. It has the default options, a cluster key and one topic.
+ * One process of effect-gossip in `pnpm bench memberlist`. It has a cluster key and one topic.
  * `cluster.ts` describes the orders that it reads and the events that it prints.
  */
-import { Gossip, Membership, Topic } from "@effect-gossip/core"
+import { Gossip, Membership, RumorMongering, Topic } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Effect, References, Schema, Stream } from "effect"
+import { Effect, Layer, References, Schema, Stream } from "effect"
 import { createInterface } from "node:readline"
+import { cpuMillis } from "../../shared/usage.ts"
+import type { Spread } from "./cluster.ts"
 import { countSentBytes } from "./sentBytes.ts"
 
 class Messages extends Topic.Service<Messages>()("Messages", { payload: Schema.String }) {}
@@ -25,8 +27,7 @@ const obey = Effect.fnUntraced(function*(line: string) {
     yield* report("published", subject)
     yield* Messages.use((messages) => messages.publish(subject))
   } else {
-    const { system, user } = process.cpuUsage()
-    yield* report("usage", `${subject} ${system + user} ${sentBytes()}`)
+    yield* report("usage", `${subject} ${1000 * cpuMillis()} ${sentBytes()}`)
   }
 })
 
@@ -44,9 +45,24 @@ const program = Effect.gen(function*() {
   yield* Stream.runForEach(Stream.fromAsyncIterable(input, String), obey)
 })
 
+const host = "127.0.0.1"
+
+/** How often a process of memberlist sends each message: 8 times in a cluster of 10 to 99 processes. */
+const retransmitLimit = 4 * Math.ceil(Math.log10(Number(process.env["PROCESSES"]) + 1))
+
+const nodes = {
+  direct: NodeGossip.layer({ host }),
+  // memberlist sends three copies every 200 ms, which is one every 67 ms. It has no anti-entropy for messages.
+  gossip: Layer.provide(
+    NodeGossip.layer({ host, broadcast: { antiEntropy: { mode: "off" } } }),
+    RumorMongering.layer({ interest: "blind", k: retransmitLimit, eager: false, roundInterval: "67 millis" })
+  ),
+  rumorMongering: Layer.provide(NodeGossip.layer({ host }), RumorMongering.layer())
+}
+
 program.pipe(
   Effect.scoped,
-  Effect.provide(Messages.layer.pipe(Gossip.provideNode(NodeGossip.layer({ host: "127.0.0.1" })))),
+  Effect.provide(Messages.layer.pipe(Gossip.provideNode(nodes[process.env["SPREAD"] as Spread]))),
   Effect.provideService(References.MinimumLogLevel, "Error"),
   NodeRuntime.runMain
 )

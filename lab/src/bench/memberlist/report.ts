@@ -1,73 +1,39 @@
-/** The rows of `pnpm bench memberlist`, and their table. */
-import { Record } from "effect"
-import { count, table } from "../../shared/table.ts"
-import { messageSize } from "./cluster.ts"
-import { messageSeconds, type Options, type Samples } from "./scenarios.ts"
+/** The table and the JSON of `pnpm bench memberlist`. */
+import { format, formatSummary, quantile, summarize } from "../../shared/statistics.ts"
+import { table } from "../../shared/table.ts"
+import type { Row } from "./parts.ts"
 
-const message = `A message of ${messageSize} bytes`
-const membership = "Time until all processes know"
-const idle = "An idle process"
+/** With fewer samples, the 90th percentile says little more than the maximum, so it is left out. */
+const samplesForP90 = 50
 
-const rows = {
-  messageTime: { section: message, title: "time until all have it", unit: "ms" },
-  messageBytes: { section: message, title: `bytes of all, in ${messageSeconds} s`, unit: "kB" },
-  killed: { section: membership, title: "of a killed process", unit: "s" },
-  frozen: { section: membership, title: "of a frozen process", unit: "s" },
-  join: { section: membership, title: "of a new process", unit: "s" },
-  idleCpu: { section: idle, title: "CPU time", unit: "ms/s" },
-  idleMemory: { section: idle, title: "resident memory", unit: "MB" },
-  idleBytes: { section: idle, title: "sent bytes", unit: "B/s" }
-} satisfies Record<keyof Samples, { readonly section: string; readonly title: string; readonly unit: string }>
+const statisticsOf = (samples: ReadonlyArray<number>) => ({
+  ...summarize(samples),
+  p90: samples.length < samplesForP90 ? undefined : quantile(samples, 0.9),
+  samples
+})
 
-const round = (value: number): number => Number(value.toPrecision(3))
+export const figuresOf = (rows: ReadonlyArray<Row>) =>
+  Object.fromEntries(rows.map(({ gossip, memberlist, name, unit }) => [
+    name,
+    { unit, gossip: statisticsOf(gossip), memberlist: statisticsOf(memberlist) }
+  ]))
 
-const summarize = (samples: ReadonlyArray<number>) => {
-  const sorted = samples.toSorted((a, b) => a - b)
-  const median = (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2
-  return { median: round(median), min: round(sorted[0]!), max: round(sorted.at(-1)!), samples: samples.map(round) }
+const cellOf = (samples: ReadonlyArray<number>): string => {
+  const { p90, ...summary } = statisticsOf(samples)
+  return p90 === undefined ? formatSummary(summary) : `${formatSummary(summary)}, p90 ${format(p90)}`
 }
 
-/** Returns the median and the range of each row, for both libraries. */
-export const compare = (gossip: Samples, memberlist: Samples) =>
-  Record.map(rows, ({ unit }, name) => ({
-    unit,
-    gossip: summarize(gossip[name]),
-    memberlist: summarize(memberlist[name])
-  }))
-
-type Figures = ReturnType<typeof compare>
-type Row = Figures[keyof Figures]
-
-/** Names the library with the lower figures, unless the two ranges overlap. */
-const winnerOf = ({ gossip, memberlist }: Row): string => {
-  if (gossip.max < memberlist.min) return "effect-gossip"
-  return memberlist.max < gossip.min ? "memberlist" : "unclear"
-}
-
-const format = (value: number): string => value.toLocaleString("en", { maximumSignificantDigits: 3 })
-
-export const tableOf = (figures: Figures, { idle, processes, trials }: Options) => {
-  const columnOf = (name: string, library: "gossip" | "memberlist") => {
-    const medianWidth = Math.max(...Object.values(figures).map((row) => format(row[library].median).length))
-    const words = (row: Row) => {
-      const { max, median, min } = row[library]
-      return `${format(median).padStart(medianWidth)} ${row.unit.padEnd(4)} (${format(min)} to ${format(max)})`
-    }
-    return { name, words }
-  }
-  return table({
-    title: `effect-gossip and memberlist, with ${processes} processes each, on the loopback interface`,
-    rows: Record.keys(rows).map((name) => ({ ...rows[name], ...figures[name] })),
+export const tableOf = (title: string, rows: ReadonlyArray<Row>) =>
+  table({
+    title,
+    rows,
     section: ({ section }) => section,
     columns: [
-      { name: "", words: ({ title }) => `  ${title}` },
-      columnOf("effect-gossip", "gossip"),
-      columnOf("memberlist", "memberlist"),
-      { name: "better", words: winnerOf }
+      { name: "", words: (row) => `  ${row.title} (${row.unit})` },
+      { name: "effect-gossip", words: (row) => cellOf(row.gossip) },
+      { name: "memberlist", words: (row) => cellOf(row.memberlist) }
     ],
-    howToRead: `Lower is better. Each cell has the median and the range of ${count(trials, "trial")}, ` +
-      `of ${2 * trials} joins, or of the ${processes} idle processes in ${idle} s. If the ranges overlap, the row ` +
-      "is unclear. The frozen process is the fairer row for a lost machine. After a message, our nodes also compare " +
-      "their recent messages for a minute, which its row covers only in part. docs/growth.md says why the figures differ."
+    howToRead: "Lower is better. A cell has the median and the range of the messages, of the trials, or of the idle " +
+      "processes. Only effect-gossip repairs the loss of a direct message. The frozen process is the fairer row for a " +
+      "lost machine. docs/growth.md says why the figures differ."
   })
-}

@@ -1,35 +1,14 @@
-/**
- * The scenarios of `pnpm bench memberlist`, which run one after the other in one cluster.
- *
- * The idle window comes first, so that no message and no dead member adds to its figures. The failures come last.
- */
-import { Array, Console, Effect, Number, Random } from "effect"
-import * as Cluster from "./cluster.ts"
+/** The scenarios of `pnpm bench memberlist`. Each one takes a new cluster of either library, and returns its samples. */
+import { Array, Effect, Number, Option, Random } from "effect"
+import { type Cluster, deliveryLimitMillis } from "./cluster.ts"
 
-export interface Options {
-  readonly processes: number
-  readonly trials: number
-  /** The time before the idle window, and the length of that window, in seconds. */
-  readonly settle: number
-  readonly idle: number
-}
+/** Lets the traffic of the start end. */
+const pauseAfterStart = Effect.sleep("10 seconds")
 
-export type Samples = Effect.Success<ReturnType<typeof run>>["samples"]
-
-/**
- * The bytes of a message are counted for this many seconds, because copies and announcements follow its arrival. Our
- * nodes go on to compare their recent messages for a minute, but all messages of that minute share this traffic.
- */
-export const messageSeconds = 3
-
-/** Lets the news of a join spread, and ends at a random point of the probe interval, which is 1 s in both libraries. */
-const pauseAfterJoin = Effect.flatMap(Random.nextBetween(1000, 2000), Effect.sleep)
-
-/** Ends at a random point of memberlist's round of gossip. */
-const pauseBeforeMessage = Effect.flatMap(Random.nextBetween(0, 200), Effect.sleep)
+const pauseBetween = (least: number, most: number) => Effect.flatMap(Random.nextBetween(least, most), Effect.sleep)
 
 /** Runs an effect, and returns its result with the CPU time and the bytes that each process has spent meanwhile. */
-const withCosts = Effect.fnUntraced(function*<A, E, R>(cluster: Cluster.Cluster, effect: Effect.Effect<A, E, R>) {
+const withCosts = Effect.fnUntraced(function*<A, E, R>(cluster: Cluster, effect: Effect.Effect<A, E, R>) {
   const first = yield* cluster.usage
   const result = yield* effect
   const costs = Array.zipWith(first, yield* cluster.usage, (from, to) => ({
@@ -40,50 +19,58 @@ const withCosts = Effect.fnUntraced(function*<A, E, R>(cluster: Cluster.Cluster,
   return { result, costs }
 })
 
-/** Runs all scenarios with the program of one library, prints the progress, and returns the samples of each row. */
-export const run = Effect.fnUntraced(function*(program: Cluster.Program, { idle, processes, settle, trials }: Options) {
-  const progress = (text: string) => Console.log(`  ${text}`)
-  const repeat = <A, E, R>(title: string, trial: Effect.Effect<A, E, R>, millisOf: (result: A) => number) =>
-    Effect.forEach(Array.range(1, trials), (index) =>
-      Effect.tap(trial, (result) => {
-        const millis = Math.round(millisOf(result)).toLocaleString("en")
-        return progress(`${`${title} ${index} of ${trials}`.padEnd(26)}${millis.padStart(7)} ms`)
-      }))
+/** Waits for `settle` seconds, and then measures each process for `idle` seconds. */
+export const idle = Effect.fnUntraced(function*(cluster: Cluster, options: Record<"settle" | "idle", number>) {
+  yield* Effect.sleep(1000 * options.settle)
+  const { costs } = yield* withCosts(cluster, Effect.sleep(1000 * options.idle))
+  return {
+    idleCpu: costs.map(({ cpuMillis, seconds }) => cpuMillis / seconds),
+    idleMemory: (yield* cluster.memory).map((bytes) => bytes / 1e6),
+    idleBytes: costs.map(({ bytes, seconds }) => bytes / seconds)
+  }
+})
 
-  yield* progress(`starting ${processes} processes`)
-  const cluster = yield* Cluster.start(program, processes)
-  yield* progress(`settling for ${settle} s`)
-  yield* Effect.all([cluster.awaitMembers, Effect.sleep(1000 * settle)], { concurrency: 2 })
+/** memberlist gossips once in this time. */
+const roundMillis = 200
 
-  yield* progress(`idling for ${idle} s`)
-  const idling = yield* withCosts(cluster, Effect.sleep(1000 * idle))
-  const memory = yield* cluster.memory
-  const idleBytes = idling.costs.map(({ bytes, seconds }) => bytes / seconds)
-  const meanIdleBytes = Number.sumAll(idleBytes) / processes
+/** Before 100 measured messages, 20 others warm the processes up. */
+const warmUpShare = 0.2
 
-  const message = Effect.gen(function*() {
-    yield* pauseBeforeMessage
-    const publishAndWait = Effect.all([cluster.publish, Effect.sleep(1000 * messageSeconds)], { concurrency: 2 })
-    const { costs, result: [millis] } = yield* withCosts(cluster, publishAndWait)
-    return { millis, bytes: Number.sumAll(costs.map(({ bytes, seconds }) => bytes - meanIdleBytes * seconds)) }
+/**
+ * Lets the processes publish in turn. After a message has reached all, the next one waits for `pauseMillis`, and then
+ * for a random part of a round, so that the messages do not keep step with the rounds.
+ */
+export const messages = Effect.fnUntraced(
+  function*(cluster: Cluster, { count, pauseMillis }: Record<"count" | "pauseMillis", number>) {
+    yield* pauseAfterStart
+    const { idleBytes } = yield* idle(cluster, { settle: 0, idle: 10 })
+    const message = Effect.tap(cluster.publish, pauseBetween(pauseMillis, pauseMillis + roundMillis))
+    yield* Effect.replicateEffect(message, Math.ceil(warmUpShare * count))
+    const { costs, result: times } = yield* withCosts(cluster, Effect.replicateEffect(message, count))
+    const addedBytes = Array.zipWith(costs, idleBytes, ({ bytes, seconds }, perSecond) => bytes - perSecond * seconds)
+    return {
+      // An incomplete delivery counts with the time limit, so that a loss cannot improve the figures.
+      time: times.map(Option.getOrElse(() => deliveryLimitMillis)),
+      bytes: [Number.sumAll(addedBytes) / count / 1000],
+      incomplete: [times.filter(Option.isNone).length]
+    }
+  }
+)
+
+/** Kills and freezes processes. A further process joins before each failure, so that the cluster keeps its size. */
+export const failures = Effect.fnUntraced(function*(cluster: Cluster, trials: number) {
+  const trial = Effect.fnUntraced(function*(signal: "SIGKILL" | "SIGSTOP") {
+    const joined = yield* cluster.add
+    // The pause ends at a random point of the probe interval, which is 1 s in both libraries.
+    yield* pauseBetween(1000, 2000)
+    return { joined, died: yield* cluster.stop(signal) }
   })
-  const messages = yield* repeat("message", message, ({ millis }) => millis)
-
-  // A further process joins before each failure, so that the cluster keeps its size.
-  const failure = (signal: "SIGKILL" | "SIGSTOP") =>
-    Effect.all({ joined: Effect.tap(cluster.add, pauseAfterJoin), died: cluster.stop(signal) })
-  const kills = yield* repeat("killed process", failure("SIGKILL"), ({ died }) => died)
-  const freezes = yield* repeat("frozen process", failure("SIGSTOP"), ({ died }) => died)
-
-  const samples = {
-    messageTime: messages.map(({ millis }) => millis),
-    messageBytes: messages.map(({ bytes }) => bytes / 1000),
+  yield* pauseAfterStart
+  const kills = yield* Effect.replicateEffect(trial("SIGKILL"), trials)
+  const freezes = yield* Effect.replicateEffect(trial("SIGSTOP"), trials)
+  return {
     killed: kills.map(({ died }) => died / 1000),
     frozen: freezes.map(({ died }) => died / 1000),
-    join: [...kills, ...freezes].map(({ joined }) => joined / 1000),
-    idleCpu: idling.costs.map(({ cpuMillis, seconds }) => cpuMillis / seconds),
-    idleMemory: memory.map((bytes) => bytes / 1e6),
-    idleBytes
+    join: [...kills, ...freezes].map(({ joined }) => joined / 1000)
   }
-  return { samples, falseDeaths: yield* cluster.falseDeaths }
-}, Effect.scoped)
+})

@@ -10,6 +10,7 @@ import { Array, Console, Effect, FileSystem, Option, Record } from "effect"
 import { randomBytes } from "node:crypto"
 import { type Machine, makeNetwork } from "../../../../tests/ops/machines.ts"
 import type { Child } from "../../../../tests/support/processes.ts"
+import { mean } from "../../shared/statistics.ts"
 
 export type Scenario = "start" | "deploy"
 
@@ -65,8 +66,6 @@ const cpuSecondsOf = Effect.fnUntraced(function*({ child }: Process) {
 
 /** Returns the kind of a warning, which is its first clause without the names and numbers. */
 const kindOf = (warning: string): string => warning.split(/[:,.] /)[0]!.replaceAll(/\S*\d\S*/g, "…")
-
-const mean = (values: ReadonlyArray<number>): number => values.reduce((sum, value) => sum + value, 0) / values.length
 
 const main = Effect.gen(function*() {
   const core = yield* lastCore

@@ -11,8 +11,10 @@ import (
 // As with the user events of Serf, each process queues a message when it sees it for the first time. memberlist then
 // takes it from the queue for its rounds of gossip and for its probes, until the retransmit limit is reached.
 type forwarder struct {
-	seen  sync.Map
-	queue memberlist.TransmitLimitedQueue
+	// isDirect turns the forwarding off, because the origin sends the message to each member itself.
+	isDirect bool
+	seen     sync.Map
+	queue    memberlist.TransmitLimitedQueue
 }
 
 func newForwarder(retransmitMult int, countMembers func() int) *forwarder {
@@ -26,7 +28,9 @@ func (f *forwarder) NotifyMsg(buffer []byte) {
 		return
 	}
 	report("received", text)
-	f.queue.QueueBroadcast(rumor(text))
+	if !f.isDirect {
+		f.queue.QueueBroadcast(rumor(text))
+	}
 }
 
 func (f *forwarder) GetBroadcasts(overhead, limit int) [][]byte {
