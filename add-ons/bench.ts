@@ -5,7 +5,7 @@ import { Console, Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
 import { FetchHttpClient } from "effect/http"
 import { costsCommand } from "../lab/src/bench/costs/command.ts"
-import { int, json, oneOrAll } from "../lab/src/shared/commonFlags.ts"
+import { int, json, oneOrAll } from "../lab/src/shared/flags.ts"
 import { kinds, payloads } from "./cluster/bench/calls/cases.ts"
 import * as calls from "./cluster/bench/calls/measure.ts"
 import * as deploys from "./cluster/bench/deploys/measure.ts"
@@ -27,8 +27,8 @@ const calling = Command.make(
     kinds: oneOrAll("kind", "Measure only this kind of call", kinds),
     payloads: oneOrAll("payload", "Measure only this payload. A stream has 100 elements of 100 bytes", payloads),
     callers: oneOrAll("callers", "Measure only this number of concurrent callers", ["1", "64"]),
-    turns: int("turns", "Turns of each set-up in each case", 1, 100, 7),
-    millis: int("millis", "Milliseconds of a turn", 1, 30_000, 350),
+    turns: int("turns", "Turns of each set-up in each case", { min: 1, max: 100, default: 7 }),
+    millis: int("millis", "Milliseconds of a turn", { min: 1, max: 30_000, default: 350 }),
     json
   },
   Effect.fn(function*({ callers, json, kinds, millis, payloads, turns }) {
@@ -45,7 +45,7 @@ const calling = Command.make(
 const deploying = Command.make(
   "deploys",
   {
-    rows: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", deployRows),
+    rows: oneOrAll("only", "Measure only this row", deployRows),
     setups: oneOrAll(
       "setup",
       "Measure only this set-up, or repeat the flag. `leases` has a lease store, and `plain` has no gossip",
@@ -64,8 +64,8 @@ const persisting = Command.make(
   {
     parts: oneOrAll("only", "Measure this part alone", durable.parts),
     databases: oneOrAll("database", "Measure this database alone", databases),
-    rounds: int("rounds", "Rounds of each case of `updates`", 1, 100, 9),
-    millis: int("millis", "Milliseconds of a turn in such a round", 1, 10_000, 250),
+    rounds: int("rounds", "Rounds of each case of `updates`", { min: 1, max: 100, default: 9 }),
+    millis: int("millis", "Milliseconds of a turn in such a round", { min: 1, max: 10_000, default: 250 }),
     json
   },
   Effect.fn(function*({ json, ...options }) {
@@ -81,8 +81,8 @@ const persisting = Command.make(
 const importing = Command.make(
   "import",
   {
-    ids: int("ids", "Number of new ids", 12, 10_000_000, 200_000),
-    callers: int("callers", "Concurrent calls of each process", 1, 10_000, 64),
+    ids: int("ids", "Number of new ids", { min: 12, max: 10_000_000, default: 200_000 }),
+    callers: int("callers", "Concurrent calls of each process", { min: 1, max: 10_000, default: 64 }),
     json
   },
   Effect.fn(function*({ json, ...options }) {
@@ -93,7 +93,7 @@ const importing = Command.make(
 
 const watching = Command.make(
   "watch",
-  { saves: int("saves", "How often the program is saved", 1, 100, 5), json },
+  { saves: int("saves", "How often the program is saved", { min: 1, max: 100, default: 5 }), json },
   Effect.fn(function*({ json, saves }) {
     const figures = yield* watch.measure(saves)
     const line = `${figures.holds ? "✓" : "✗"} ${figures.millis.join(", ")} ms (at most ${figures.targetMillis})`
@@ -124,11 +124,19 @@ const serving = Command.make(
 const promising = Command.make(
   "promises",
   {
-    only: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", promises.rows),
-    rounds: int("rounds", "Rounds of broadcasts. Each adapter has one turn in a round", 1, 100, 13),
-    millis: int("millis", "Milliseconds of such a turn", 1, 30_000, 2000),
-    kills: int("kills", "How often a server is killed, each time in a new cluster", 1, 100, 3),
-    idleSeconds: int("idle-seconds", "Seconds for which a process idles before its memory is read", 0, 3600, 20),
+    only: oneOrAll("only", "Measure only this row", promises.rows),
+    rounds: int("rounds", "Rounds of broadcasts. Each adapter has one turn in a round", {
+      min: 1,
+      max: 100,
+      default: 13
+    }),
+    millis: int("millis", "Milliseconds of such a turn", { min: 1, max: 30_000, default: 2000 }),
+    kills: int("kills", "How often a server is killed, each time in a new cluster", { min: 1, max: 100, default: 3 }),
+    idleSeconds: int("idle-seconds", "Seconds for which a process idles before its memory is read", {
+      min: 0,
+      max: 3600,
+      default: 20
+    }),
     json
   },
   Effect.fn(function*({ json, ...options }) {
@@ -140,7 +148,11 @@ const promising = Command.make(
 const soaking = Command.make(
   "soak",
   {
-    seconds: int("seconds", "Length of the run. In a shorter run, the buffers are still growing", 30, 86_400, 720),
+    seconds: int("seconds", "Length of the run. In a shorter run, the buffers are still growing", {
+      min: 30,
+      max: 86_400,
+      default: 720
+    }),
     json
   },
   Effect.fn(function*({ json, seconds }) {

@@ -8,3 +8,8 @@ import { swappedSources } from "./swappedSources.ts"
 export const attacks = [...membershipAttacks, ...dataAttacks, ...networkAttacks, swappedSources, slowStreams]
 
 export const observe = (name: string, trial: Trial) => run(attacks.find((attack) => attack.name === name)!, trial)
+
+export const observeJob = (job: { readonly name: string; readonly trial: Trial }) => observe(job.name, job.trial)
+
+/** The task for the pool of threads. */
+export const task = { module: import.meta.url, run: observeJob }

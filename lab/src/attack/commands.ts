@@ -1,9 +1,10 @@
 /** `pnpm lab attack`: checks that each attack succeeds without its defence, and fails with it. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import * as Pool from "../pool/pool.ts"
-import { int, json, oneOf, print, seed, several, threads } from "../shared/flags.ts"
-import { attacks } from "./attacks.ts"
+import { TargetMissed } from "../shared/checks.ts"
+import { int, json, oneOrAll, print, seed, threads } from "../shared/flags.ts"
+import * as Pool from "../shared/pool.ts"
+import { attacks, task } from "./attacks.ts"
 import { settings } from "./model.ts"
 import { figuresOf, type Run, summaryOf, tableOf } from "./report.ts"
 
@@ -12,8 +13,8 @@ const names = attacks.map(({ name }) => name)
 const command = Command.make(
   "attack",
   {
-    only: several("only", "The attacks to run", `some of ${names.join(", ")}`, oneOf(names), ["all", names]),
-    frames: int("frames", "Mutated frames in each setting", 100, 1_000_000, 5000),
+    only: oneOrAll("only", "The attacks to run", names),
+    frames: int("frames", "Mutated frames in each setting", { min: 100, max: 1_000_000, default: 5000 }),
     seed,
     threads,
     json
@@ -21,13 +22,15 @@ const command = Command.make(
   Effect.fnUntraced(function*({ frames, json, only, seed, threads }) {
     const chosen = attacks.filter(({ name }) => only.includes(name))
       .flatMap((claim) => settings.map((setting) => ({ claim, setting })))
-    const results = yield* Pool.runAll<"Attack">(
-      chosen.map(({ claim, setting }) => ({ _tag: "Attack", name: claim.name, trial: { setting, seed, frames } })),
+    const results = yield* Pool.runAll(
+      task,
+      chosen.map(({ claim, setting }) => ({ name: claim.name, trial: { setting, seed, frames } })),
       { threads, unit: "cluster" }
     )
     const runs: Array<Run> = chosen.map((run, index) => ({ ...run, result: results[index]! }))
     const figures = figuresOf(runs)
     yield* print([tableOf(runs)], { seed, frames, ...figures }, json, summaryOf(figures))
+    if (!figures.holds) return yield* new TargetMissed()
   })
 ).pipe(
   Command.withDescription(`Runs each attack against a new cluster in three settings: see docs/reference/security.md.
@@ -36,10 +39,10 @@ const command = Command.make(
     no keys       the default configuration
     keys          the attacker lacks the cluster key. Each attack must fail
 
-  With --json, "holds" is true only if all results are as expected.
+  If a result is unexpected, the exit status is 1, and "holds" in the JSON is false.
 
   All attacks run in the simulator.`),
-  Command.withShortDescription("Attacks against a cluster, with and without its defences"),
+  Command.withShortDescription("Runs attacks against a cluster, with and without its defences"),
   Command.withExamples([
     { command: "lab attack --only takeover", description: "One attack" },
     { command: "lab attack --json", description: "All attacks, for a script" }

@@ -4,19 +4,25 @@ import { uniform } from "@effect-gossip/core/PeerSelection"
 import { Effect } from "effect"
 import { Command } from "effect/cli"
 import * as BroadcastMachine from "../../../packages/core/src/broadcast/internal/machine.ts"
-import * as Experiment from "../experiment/Experiment.ts"
-import { json, oneOf, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { json, plot, print, seed, several, someOf, threads, write } from "../shared/flags.ts"
+import { round } from "../shared/statistics.ts"
 import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
+import * as Experiment from "./Experiment.ts"
 import { showEstimate } from "./figures.ts"
 import * as Flags from "./flags.ts"
-import type { AntiEntropy as Key } from "./keys.ts"
 import { lastRounds } from "./lastRounds.ts"
 import * as Plots from "./plots.ts"
 import { printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
 import * as Strategies from "./strategies.ts"
 import * as Theory from "./theory.ts"
+
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  readonly mode: Theory.Mode
+}
 
 const modes = ["push", "pull", "pushPull"] as const
 
@@ -61,16 +67,11 @@ export const theoryOf = ({ mode, nodes }: Key) => ({
   formula: Theory.formulas[mode]
 })
 
-const round = (value: number) => Number(value.toPrecision(4))
-
 export const command = Command.make(
   "anti-entropy",
   {
     nodes: Flags.sizes([1000]),
-    mode: several<Theory.Mode>("mode", "The direction of the data", `some of ${modes.join(", ")}`, oneOf(modes), [
-      "pushPull",
-      ["pushPull"]
-    ]),
+    mode: several("mode", "The direction of the data", someOf(modes), ["pushPull"]),
     timing: Flags.timing("synchronous"),
     selection: Flags.selection,
     loss: Flags.loss,
@@ -135,17 +136,17 @@ export const command = Command.make(
         theory: theoryOf(cell),
         messagesPerExchange: messagesPerExchange(cell.mode),
         lastRounds: lastRounds(cell).map((step) => ({
-          p: round(step.p),
-          next: round(step.next),
-          error: round(step.error),
-          recurrence: round(step.recurrence)
+          p: round(step.p, 4),
+          next: round(step.next, 4),
+          error: round(step.error, 4),
+          recurrence: round(step.recurrence, 4)
         }))
       })),
       json
     )
   })
 ).pipe(
-  Command.withDescription(`Anti-entropy alone: in each round, each node compares its data with a random peer.
+  Command.withDescription(`Simulates anti-entropy alone: in each round, each node compares its data with a random peer.
 
   Demers et al. 1987 §1.3. The rumor always reaches all nodes in the end. Push is
   fast while few nodes have the rumor, and pull is fast when few nodes lack it.
@@ -156,7 +157,7 @@ export const command = Command.make(
     pull      requests the rumors it lacks      ${Theory.formulas.pull}
     pushPull  does both                         ${Theory.formulas.pushPull}
 ${Flags.legend}`),
-  Command.withShortDescription("Nodes compare their data with random peers, beside the theory"),
+  Command.withShortDescription("Compares the rounds of anti-entropy with the theory"),
   Command.withExamples([
     {
       command: "lab anti-entropy --mode push,pull,pushPull --nodes 100,1000,10000 --plot anti-entropy.svg",

@@ -2,18 +2,22 @@
 import * as Broadcast from "@effect-gossip/core/Broadcast"
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { json, oneOf, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { json, plot, print, seed, several, someOf, threads, write } from "../shared/flags.ts"
 import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import { get, type Name, names, published, roundMillis } from "./contenders.ts"
 import * as Flags from "./flags.ts"
-import type { Compare } from "./keys.ts"
 import * as Plots from "./plots.ts"
 import { printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
 import type { AntiEntropySetting } from "./strategies.ts"
 
-type Key = Compare<Name>
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  readonly strategy: Name
+  readonly loss: number
+}
 
 const defaultAntiEntropy: AntiEntropySetting = {
   mode: "pushPull",
@@ -24,10 +28,7 @@ const defaultAntiEntropy: AntiEntropySetting = {
 export const command = Command.make(
   "compare",
   {
-    strategies: several("strategies", "The strategies to compare", `some of ${names.join(", ")}`, oneOf(names), [
-      "all but push-then-pull",
-      published
-    ]),
+    strategies: several("strategies", "The strategies to compare", someOf(names), published),
     nodes: Flags.sizes([1000]),
     loss: Flags.losses([0]),
     antiEntropy: Flag.Boolean("antiEntropy").pipe(
@@ -107,7 +108,7 @@ export const command = Command.make(
 ${names.map((name) => `    ${name.padEnd(25)}${get(name).about}`).join("\n")}
 ${Flags.legend}`
   ),
-  Command.withShortDescription("All strategies side by side"),
+  Command.withShortDescription("Compares the costs and the speed of all strategies"),
   Command.withExamples([
     { command: "lab compare", description: "The strategies among 1000 nodes" },
     {

@@ -5,10 +5,16 @@ import { json, plot, print, seed, threads, write } from "../shared/flags.ts"
 import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
-import type { DirectMail as Key } from "./keys.ts"
 import * as Plots from "./plots.ts"
 import { type Cell, printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
+
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  readonly loss: number
+  readonly antiEntropy: boolean
+}
 
 export const command = Command.make(
   "direct-mail",
@@ -63,13 +69,13 @@ export const command = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Direct mail: the origin sends the rumor once to each of the other nodes.
+  Command.withDescription(`Simulates direct mail: the origin sends the rumor once to each of the other nodes.
 
   Demers et al. 1987 §1.2. A lost datagram stays lost, so 5% packet loss misses
   5% of the nodes. Anti-entropy repairs this: in each round, each node compares
   its data with a random peer.
 ${Flags.legend}`),
-  Command.withShortDescription("The origin tells each node once, with and without repair"),
+  Command.withShortDescription("Counts the nodes that direct mail misses, with and without repair"),
   Command.withExamples([
     { command: "lab direct-mail --loss 0,0.01,0.05,0.1,0.2,0.5", description: "With growing packet loss" },
     { command: "lab direct-mail --loss 0.1 --json", description: "For a script" }

@@ -1,4 +1,5 @@
 /** Computes means and standard errors over runs that differ only in their seed. */
+import { mean, round, standardError } from "../shared/statistics.ts"
 import type { Run } from "./spread.ts"
 
 /** Averages over all runs. Counts are per node, times are in rounds. */
@@ -40,14 +41,13 @@ export interface Estimate {
 }
 
 /** Returns the mean of one or more values, with its standard error. */
-export const estimate = (values: ReadonlyArray<number>): Estimate => {
-  const mean = values.reduce((sum, value) => sum + value, 0) / values.length
-  if (values.length === 1) return { mean, error: 0 }
-  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (values.length - 1)
-  return { mean, error: Math.sqrt(variance / values.length) }
-}
+export const estimate = (values: ReadonlyArray<number>): Estimate => ({
+  mean: mean(values),
+  error: standardError(values)
+})
 
-const round = (value: number): number => Number(value.toPrecision(6))
+/** Significant digits of the figures. */
+const digits = 6
 
 /** Combines runs with the same number of nodes. */
 export const figures = (runs: ReadonlyArray<Run>, nodes: number): Figures => {
@@ -63,17 +63,19 @@ export const figures = (runs: ReadonlyArray<Run>, nodes: number): Figures => {
     delayLast: estimate(runs.map(({ delayLast }) => delayLast))
   }
   const pick = (what: keyof Estimate) =>
-    Object.fromEntries(Object.entries(of).map(([name, value]) => [name, round(value[what])])) as unknown as Means
+    Object.fromEntries(
+      Object.entries(of).map(([name, value]) => [name, round(value[what], digits)])
+    ) as unknown as Means
   const rounds = Math.max(...runs.map(({ curve }) => curve.length))
   return {
     ...pick("mean"),
     incompleteRuns: runs.filter(({ heard }) => heard < nodes).length,
-    delayMax: round(Math.max(...runs.map(({ delayLast }) => delayLast))),
+    delayMax: round(Math.max(...runs.map(({ delayLast }) => delayLast)), digits),
     hopsMax: Math.max(...runs.map(({ hops }) => hops)),
     standardErrors: pick("error"),
     curve: Array.from(
       { length: rounds },
-      (_, at) => round(estimate(runs.map(({ curve }) => (curve[at] ?? curve.at(-1)!) / nodes)).mean)
+      (_, at) => round(mean(runs.map(({ curve }) => (curve[at] ?? curve.at(-1)!) / nodes)), digits)
     )
   }
 }
@@ -81,7 +83,7 @@ export const figures = (runs: ReadonlyArray<Run>, nodes: number): Figures => {
 /** Returns the number of comparisons that cross the link in a round. */
 export const linkComparisons = (runs: ReadonlyArray<Run>): Estimate => {
   const { error, mean } = estimate(runs.map(({ linkComparisons = 0 }) => linkComparisons))
-  return { mean: round(mean), error: round(error) }
+  return { mean: round(mean, digits), error: round(error, digits) }
 }
 
 const significant = (value: number, digits: number): string =>

@@ -1,18 +1,15 @@
 /** Flags of the commands that simulate epidemics. */
 import { Flag } from "effect/cli"
-import { int, isProbability, isWhole, several } from "../shared/flags.ts"
+import { int, lossShares, several, wholeNumbers } from "../shared/flags.ts"
 import * as Spread from "./spread.ts"
 
 export const sizes = (initial: ReadonlyArray<number>) =>
-  several("nodes", "Nodes", "whole numbers from 2 to 100000", isWhole(2, 100_000), [initial.join(","), initial])
+  several("nodes", "Nodes", wholeNumbers({ min: 2, max: 100_000 }), initial)
 
 export const losses = (initial: ReadonlyArray<number>) =>
-  several("loss", "Share of datagrams that are lost", "shares from 0 to 0.95", isProbability, [
-    initial.join(","),
-    initial
-  ])
+  several("loss", "Share of datagrams that are lost", lossShares, initial)
 
-export const nodes = (initial: number) => int("nodes", "Nodes", 2, 100_000, initial)
+export const nodes = (initial: number) => int("nodes", "Nodes", { min: 2, max: 100_000, default: initial })
 
 export const loss = Flag.Finite("loss").pipe(
   Flag.filter((loss) => loss >= 0 && loss <= 0.95, () => "a share from 0 to 0.95"),
@@ -20,7 +17,8 @@ export const loss = Flag.Finite("loss").pipe(
   Flag.withDefault(0)
 )
 
-export const runs = (initial: number) => int("runs", "Repetitions, each with its own seed", 1, 1_000_000, initial)
+export const runs = (initial: number) =>
+  int("runs", "Repetitions, each with its own seed", { min: 1, max: 1_000_000, default: initial })
 
 const timings: ReadonlyArray<Spread.Timing> = ["synchronous", "asynchronous"]
 

@@ -1,7 +1,7 @@
 /** `pnpm lab hops`: six degrees of separation. Counts the hops of one update for several fan-outs. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { isWhole, json, print, seed, several, threads } from "../shared/flags.ts"
+import { json, print, seed, several, threads, wholeNumbers } from "../shared/flags.ts"
 import { table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
@@ -18,10 +18,7 @@ const theory = ({ fanOut, nodes }: Key): number => Math.log(nodes) / Math.log(fa
 export const command = Command.make(
   "hops",
   {
-    fanOut: several("fanOut", "Peers that each node tells", "whole numbers from 2 to 1000", isWhole(2, 1000), [
-      "2,5,64",
-      [2, 5, 64]
-    ]),
+    fanOut: several("fanOut", "Peers that each node tells", wholeNumbers({ min: 2, max: 1000 }), [2, 5, 64]),
     nodes: Flags.sizes([100, 1000, 10_000]),
     seed,
     threads,
@@ -54,11 +51,11 @@ export const command = Command.make(
     yield* print([text], printed({ seed }, cells, (cell) => ({ theory: theory(cell) })), json)
   })
 ).pipe(
-  Command.withDescription(`Six degrees of separation: if each node tells f others, h hops reach about f^h nodes.
+  Command.withDescription(`Counts the hops of an update: if each node tells f others, h hops reach about f^h nodes.
 
   So n nodes need about log n / log f hops. The nodes run the default strategy,
   DirectMailWithRepair, with f as its option fanOut. No datagram is lost.`),
-  Command.withShortDescription("Six degrees of separation: the hops of an update, for several fan-outs"),
+  Command.withShortDescription("Counts the hops of an update, for several fan-outs"),
   Command.withExamples([
     { command: "lab hops", description: "Three fan-outs in clusters of three sizes" },
     { command: "lab hops --nodes 1000 --fanOut 999,5", description: "A central sender, and nodes that share the work" }

@@ -2,8 +2,8 @@
  * Compares the last rounds of a simple epidemic with the theory. In these rounds, only a few nodes still lack the
  * rumor.
  */
+import type { Key as AntiEntropy } from "./antiEntropy.ts"
 import { type Estimate, estimate } from "./figures.ts"
-import type { AntiEntropy } from "./keys.ts"
 import type { Cell } from "./runs.ts"
 import * as Theory from "./theory.ts"
 

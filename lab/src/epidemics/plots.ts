@@ -1,23 +1,19 @@
 /** Draws the results of the commands that simulate epidemics. */
 import type { Effect } from "effect"
 import { colored, even, logarithmic, render, renderRow } from "../shared/plot.ts"
-import { get, type Name, roundMillis } from "./contenders.ts"
+import { mean } from "../shared/statistics.ts"
+import type { Key as AntiEntropy } from "./antiEntropy.ts"
+import type { Key as Compare } from "./compare.ts"
+import { get, roundMillis } from "./contenders.ts"
+import type { Key as DirectMail } from "./directMail.ts"
 import { type Figures, linkComparisons, type Means } from "./figures.ts"
-import {
-  type AntiEntropy,
-  type Compare,
-  type DirectMail,
-  publishedOf,
-  type PushThenPull,
-  type Ring,
-  ringBound,
-  type Rumor,
-  type Spatial,
-  theoryOf
-} from "./keys.ts"
 import { lastRounds } from "./lastRounds.ts"
 import * as Published from "./published.ts"
+import type { Key as PushThenPull } from "./pushThenPull.ts"
+import type { Key as Ring } from "./ring.ts"
+import type { Key as Rumor } from "./rumor.ts"
 import type { Cell } from "./runs.ts"
+import type { Key as Spatial } from "./spatial.ts"
 import { milestoneSteps } from "./spread.ts"
 import * as Theory from "./theory.ts"
 
@@ -53,17 +49,53 @@ const estimated = (figures: Figures, name: keyof Means, least = 0) => ({
 
 const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> => [...new Set(values)]
 
-const sized = (sizes: ReadonlyArray<number>) => ({
+const sizesOf = (cells: ReadonlyArray<{ readonly nodes: number }>): ReadonlyArray<number> =>
+  distinct(cells.map(({ nodes }) => nodes)).toSorted((a, b) => a - b)
+
+/** Returns values that have equal distances on a logarithmic axis. */
+const logSpaced = (first: number, last: number, length: number): ReadonlyArray<number> =>
+  Array.from({ length }, (_, at) => first * (last / first) ** (at / (length - 1)))
+
+const nodesAxis = (sizes: ReadonlyArray<number>) => ({
+  field: "nodes",
   type: "quantitative",
   title: "nodes",
   scale: { type: "log", nice: false, padding: 12 },
   axis: { values: distinct(sizes), format: "~s", labelOverlap: true }
 })
 
-const errorBars = (x: object, y: object, color: object) => ({
-  mark: { type: "rule", strokeWidth: 1.5, clip: true },
-  encoding: { x, y: { ...y, field: "low" }, y2: { field: "high" }, color }
+const rounds = quantitative("value", "rounds", even)
+const messages = quantitative("value", "messages", even)
+const wholeRange = { axis: { format: ".0%" }, scale: { domain: [0, 1] } }
+
+/** Assigns the fields of the values to the axes, and to other channels such as the colour. */
+interface Encoding {
+  readonly x: object
+  readonly y: object
+  readonly [channel: string]: object
+}
+
+/** Returns a function that draws values with this mark. Its argument `style` overrides properties of the mark. */
+const layerOf = (mark: object) => (values: ReadonlyArray<object>, encoding: Encoding, style: object = {}) => ({
+  data: { values },
+  mark: { ...mark, ...style },
+  encoding
 })
+
+const line = layerOf({ type: "line", strokeWidth: 2.5 })
+const dashedLine = layerOf({ type: "line", strokeDash: [5, 4], strokeWidth: 1.5 })
+const points = layerOf({ type: "point", filled: true, opacity: 1 })
+const rules = layerOf({ type: "rule", strokeWidth: 1.5, clip: true })
+
+/** Draws a bar from `low` to `high` for each value. */
+const errorBars = (values: ReadonlyArray<object>, encoding: Encoding) =>
+  rules(values, { ...encoding, y: { ...encoding.y, field: "low" }, y2: { field: "high" } })
+
+/** One plot of a row. Later layers are drawn over earlier ones. */
+const panel = (title: string, ...layer: ReadonlyArray<object>) => ({ title, width, height, layer })
+
+/** The axes for the share of nodes that have the rumor in each round. */
+const curveAxes = { x: quantitative("round", "rounds"), y: quantitative("share", "nodes with the rumor", wholeRange) }
 
 // -----------------------------------------------------------------------------
 // rumor
@@ -79,7 +111,7 @@ const seriesOf = ({ timing }: Rumor): string => timing
 
 const rumorTable = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> => {
   const published = "published"
-  const isPublished = cells.some((cell) => publishedOf(cell) !== undefined)
+  const isPublished = cells.some((cell) => Published.publishedOf(cell) !== undefined)
   const series = [...distinct(cells.map(seriesOf)), ...(isPublished ? [published] : [])]
   const color = colored("series", series)
   const ks = distinct(cells.map(({ k }) => k))
@@ -93,7 +125,7 @@ const rumorTable = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> =>
     })).filter(({ value }) => value > 0)
   const theirs = (name: "residue" | "traffic" | "delayAverage" | "delayLast") =>
     cells.flatMap((cell) => {
-      const row = publishedOf(cell)
+      const row = Published.publishedOf(cell)
       return row === undefined ? [] : [{ k: cell.k + offset(series.length - 1), series: published, value: row[name] }]
     })
   const x = quantitative("k", `k (${cells[0]!.nodes} nodes)`, {
@@ -101,60 +133,32 @@ const rumorTable = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> =>
     scale: { domain: [Math.min(...ks) - 0.4, Math.max(...ks) + 0.4], nice: false }
   })
   const layers = (name: "residue" | "traffic" | "delayAverage" | "delayLast", y: object, shape = "circle") => [
-    { data: { values: values(name) }, ...errorBars(x, y, color) },
-    {
-      data: { values: values(name) },
-      mark: { type: "point", filled: true, size: 55, shape, opacity: 1 },
-      encoding: { x, y: { ...y, field: "value" }, color }
-    },
-    {
-      data: { values: theirs(name) },
-      mark: { type: "point", filled: false, size: 75, strokeWidth: 2, shape, opacity: 1 },
-      encoding: { x, y: { ...y, field: "value" }, color }
-    }
+    errorBars(values(name), { x, y, color }),
+    points(values(name), { x, y, color }, { size: 55, shape }),
+    points(theirs(name), { x, y, color }, { filled: false, size: 75, strokeWidth: 2, shape })
   ]
   const least = Math.min(...[...values("residue"), ...theirs("residue")].map(({ value }) => value), 0.1)
-  const rounds = quantitative("value", "rounds", even)
   const { interest, mode, stop } = cells[0]!
   return renderRow([
-    {
-      title: `${modeTitles[mode]}, ${interest}, ${stop}: missed nodes`,
-      width,
-      height,
-      layer: layers("residue", quantitative("value", null, shares(least)))
-    },
-    {
-      title: "copies sent per node",
-      width,
-      height,
-      layer: layers("traffic", quantitative("value", "messages", even))
-    },
-    {
-      title: "mean (□) and last (○) arrival",
-      width,
-      height,
-      layer: [...layers("delayLast", rounds), ...layers("delayAverage", rounds, "square")]
-    }
+    panel(
+      `${modeTitles[mode]}, ${interest}, ${stop}: missed nodes`,
+      ...layers("residue", quantitative("value", null, shares(least)))
+    ),
+    panel("copies sent per node", ...layers("traffic", messages)),
+    panel("mean (□) and last (○) arrival", ...layers("delayLast", rounds), ...layers("delayAverage", rounds, "square"))
   ])
 }
 
 const rumorCurves = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> => {
-  const series = cells.map(seriesOf)
+  const color = colored("series", cells.map(seriesOf))
+  const curves = cells.flatMap((cell) =>
+    cell.figures.curve.map((share, round) => ({ series: seriesOf(cell), round, share }))
+  )
   return render({
     title: `Rumor mongering: ${modeTitles[cells[0]!.mode]}, k = ${cells[0]!.k}, ${cells[0]!.nodes} nodes`,
     width: 420,
     height: 240,
-    data: {
-      values: cells.flatMap((cell) =>
-        cell.figures.curve.map((share, round) => ({ series: seriesOf(cell), round, share }))
-      )
-    },
-    mark: { type: "line", strokeWidth: 2.5, point: { size: 20 } },
-    encoding: {
-      x: quantitative("round", "rounds"),
-      y: quantitative("share", "nodes with the rumor", { axis: { format: ".0%" }, scale: { domain: [0, 1] } }),
-      color: colored("series", series)
-    }
+    ...line(curves, { ...curveAxes, color }, { point: { size: 20 } })
   })
 }
 
@@ -168,7 +172,7 @@ const rumorCurves = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> =
  */
 export const antiEntropy = (cells: ReadonlyArray<Cell<AntiEntropy>>): Effect.Effect<string> => {
   const modes = distinct(cells.map(({ mode }) => mode))
-  const sizes = distinct(cells.map(({ nodes }) => nodes)).toSorted((a, b) => a - b)
+  const sizes = sizesOf(cells)
   const largest = sizes.at(-1)!
   const color = colored("mode", modes.map((mode) => modeTitles[mode]))
   const ofLargest = cells.filter(({ nodes }) => nodes === largest)
@@ -182,8 +186,8 @@ export const antiEntropy = (cells: ReadonlyArray<Cell<AntiEntropy>>): Effect.Eff
       high: next + 2 * error
     }))
   )
-  const lines = modes.flatMap((mode) =>
-    Array.from({ length: 40 }, (_, at) => 0.55 * (least / 0.55) ** (at / 39)).map((p) => ({
+  const recurrence = modes.flatMap((mode) =>
+    logSpaced(0.55, least, 40).map((p) => ({
       mode: modeTitles[mode],
       p,
       value: Theory.next(mode, p, largest)
@@ -195,73 +199,33 @@ export const antiEntropy = (cells: ReadonlyArray<Cell<AntiEntropy>>): Effect.Eff
     scale: { ...axis.scale, reverse: true }
   })
   const next = quantitative("value", "and after it", shares(least / 10))
-  const x = { ...sized(sizes), field: "nodes" }
-  const rounds = quantitative("value", "rounds", even)
+  const x = nodesAxis(sizes)
   const theory = modes.flatMap((mode) =>
-    Array.from({ length: 30 }, (_, at) => sizes[0]! * (largest / sizes[0]!) ** (at / 29)).map((nodes) => ({
+    logSpaced(sizes[0]!, largest, 30).map((nodes) => ({
       mode: modeTitles[mode],
       nodes,
       value: Theory.rounds(mode, nodes)
     }))
   )
+  const curves = ofLargest.flatMap(({ figures, mode }) =>
+    figures.curve.map((share, round) => ({ mode: modeTitles[mode], round, share }))
+  )
+  const arrivals = cells.map(({ figures, mode, nodes }) => ({
+    mode: modeTitles[mode],
+    nodes,
+    value: figures.delayLast
+  }))
+  const bySize = { x, y: rounds, color }
+  const byShare = { x: p, y: next, color }
   return renderRow([
-    {
-      title: `one rumor, ${largest} nodes`,
-      width,
-      height,
-      data: {
-        values: ofLargest.flatMap((cell) =>
-          cell.figures.curve.map((share, round) => ({ mode: modeTitles[cell.mode], round, share }))
-        )
-      },
-      mark: { type: "line", strokeWidth: 2.5, point: { size: 18 } },
-      encoding: {
-        x: quantitative("round", "rounds"),
-        y: quantitative("share", "nodes with the rumor", { axis: { format: ".0%" }, scale: { domain: [0, 1] } }),
-        color
-      }
-    },
-    {
-      title: "last arrival (dashed: theory)",
-      width,
-      height,
-      layer: [
-        {
-          data: { values: theory },
-          mark: { type: "line", strokeDash: [5, 4], strokeWidth: 1.5 },
-          encoding: { x, y: rounds, color }
-        },
-        {
-          data: {
-            values: cells.map((cell) => ({
-              mode: modeTitles[cell.mode],
-              nodes: cell.nodes,
-              value: cell.figures.delayLast
-            }))
-          },
-          mark: { type: "point", filled: true, size: 60, opacity: 1 },
-          encoding: { x, y: rounds, color }
-        }
-      ]
-    },
-    {
-      title: "the last rounds (lines: theory)",
-      width,
-      height,
-      layer: [
-        {
-          data: { values: lines },
-          mark: { type: "line", strokeWidth: 1.5, clip: true },
-          encoding: { x: p, y: next, color }
-        },
-        { data: { values: steps }, ...errorBars(p, next, color) },
-        {
-          data: { values: steps },
-          mark: { type: "point", filled: true, size: 45, opacity: 1 },
-          encoding: { x: p, y: next, color }
-        }
-      ]
-    }
+    panel(`one rumor, ${largest} nodes`, line(curves, { ...curveAxes, color }, { point: { size: 18 } })),
+    panel("last arrival (dashed: theory)", dashedLine(theory, bySize), points(arrivals, bySize, { size: 60 })),
+    panel(
+      "the last rounds (lines: theory)",
+      line(recurrence, byShare, { strokeWidth: 1.5, clip: true }),
+      errorBars(steps, byShare),
+      points(steps, byShare, { size: 45 })
+    )
   ])
 }
 
@@ -275,24 +239,15 @@ export const directMail = (cells: ReadonlyArray<Cell<DirectMail>>): Effect.Effec
   const color = colored("series", titles)
   const seriesOf = ({ antiEntropy }: DirectMail) => titles[antiEntropy ? 1 : 0]!
   const x = quantitative("loss", "datagrams lost", { axis: { format: ".0%", tickCount: 6 } })
-  const panel = (title: string, name: keyof Means, y: object) => ({
-    mark: { type: "line", strokeWidth: 2.5, point: { size: 45 } },
-    title,
-    width,
-    height,
-    data: {
-      values: cells.map((cell) => ({ series: seriesOf(cell), loss: cell.loss, value: cell.figures[name] }))
-    },
-    encoding: { x, y: { field: "value", type: "quantitative", ...y }, color }
-  })
+  const lineOf = (name: keyof Means, y: object) => {
+    const values = cells.map((cell) => ({ series: seriesOf(cell), loss: cell.loss, value: cell.figures[name] }))
+    return line(values, { x, y, color }, { point: { size: 45 } })
+  }
+  const missed = quantitative("value", null, { scale: { nice: 5 }, axis: { format: ".0%", tickCount: 5 } })
   return renderRow([
-    panel("missed nodes", "residue", {
-      title: null,
-      scale: { nice: 5 },
-      axis: { format: ".0%", tickCount: 5 }
-    }),
-    panel("copies sent per node", "traffic", { title: "messages", ...even }),
-    panel("last arrival", "delayLast", { title: "rounds", ...even })
+    panel("missed nodes", lineOf("residue", missed)),
+    panel("copies sent per node", lineOf("traffic", messages)),
+    panel("last arrival", lineOf("delayLast", rounds))
   ])
 }
 
@@ -310,8 +265,8 @@ const variantTitles = {
 export const pushThenPull = (cells: ReadonlyArray<Cell<PushThenPull>>): Effect.Effect<string> => {
   const variants = distinct(cells.map(({ variant }) => variant))
   const color = colored("series", variants.map((variant) => variantTitles[variant]))
-  const sizes = distinct(cells.map(({ nodes }) => nodes)).toSorted((a, b) => a - b)
-  const x = { ...sized(sizes), field: "nodes" }
+  const sizes = sizesOf(cells)
+  const x = nodesAxis(sizes)
   const values = (name: keyof Means) =>
     cells.map((cell) => ({
       series: variantTitles[cell.variant],
@@ -319,21 +274,16 @@ export const pushThenPull = (cells: ReadonlyArray<Cell<PushThenPull>>): Effect.E
       ...estimated(cell.figures, name)
     }))
   const theory = variants.flatMap((variant) =>
-    Array.from({ length: 30 }, (_, at) => sizes[0]! * (sizes.at(-1)! / sizes[0]!) ** (at / 29)).map((nodes) => ({
+    logSpaced(sizes[0]!, sizes.at(-1)!, 30).map((nodes) => ({
       series: variantTitles[variant],
       nodes,
-      value: theoryOf({ nodes, variant }).rounds
+      value: Theory.ofVariant({ nodes, variant }).rounds
     }))
   )
-  const lines = (data: ReadonlyArray<object>, y: object) => [
-    { data: { values: data }, ...errorBars(x, y, color) },
-    {
-      data: { values: data },
-      mark: { type: "line", strokeWidth: 2.5, point: { size: 45 } },
-      encoding: { x, y: { ...y, field: "value" }, color }
-    }
+  const layers = (name: keyof Means, y: object) => [
+    errorBars(values(name), { x, y, color }),
+    line(values(name), { x, y, color }, { point: { size: 45 } })
   ]
-  const rounds = quantitative("value", "rounds", even)
   const payloads = quantitative(
     "value",
     "messages",
@@ -342,31 +292,9 @@ export const pushThenPull = (cells: ReadonlyArray<Cell<PushThenPull>>): Effect.E
       : { scale: { domain: [0.98, 1.04], zero: false, nice: false }, axis: { tickCount: 5 } }
   )
   return renderRow([
-    {
-      title: "copies sent per node",
-      width,
-      height,
-      layer: lines(values("traffic"), payloads)
-    },
-    {
-      title: "other messages per node",
-      width,
-      height,
-      layer: lines(values("control"), quantitative("value", "messages", even))
-    },
-    {
-      title: "last arrival (dashed: theory)",
-      width,
-      height,
-      layer: [
-        {
-          data: { values: theory },
-          mark: { type: "line", strokeDash: [5, 4], strokeWidth: 1.5 },
-          encoding: { x, y: rounds, color }
-        },
-        ...lines(values("delayLast"), rounds)
-      ]
-    }
+    panel("copies sent per node", ...layers("traffic", payloads)),
+    panel("other messages per node", ...layers("control", messages)),
+    panel("last arrival (dashed: theory)", dashedLine(theory, { x, y: rounds, color }), ...layers("delayLast", rounds))
   ])
 }
 
@@ -378,41 +306,27 @@ export const pushThenPull = (cells: ReadonlyArray<Cell<PushThenPull>>): Effect.E
 export const ring = (cells: ReadonlyArray<Cell<Ring>>): Effect.Effect<string> => {
   const titles: { readonly [mode in Ring["mode"]]: string } = { mail: "told once", ...modeTitles }
   const modes = distinct(cells.map(({ mode }) => mode))
-  const sizes = distinct(cells.map(({ nodes }) => nodes)).toSorted((a, b) => a - b)
-  const x = { ...sized(sizes), field: "nodes" }
+  const sizes = sizesOf(cells)
+  const x = nodesAxis(sizes)
   const y = quantitative("value", "rounds", logarithmic([1, ...sizes]))
+  const bound = sizes.map((nodes) => ({ nodes, value: Theory.ringBound(nodes) }))
+  const arrivals = cells.map((cell) => ({
+    series: titles[cell.mode],
+    nodes: cell.nodes,
+    value: cell.figures.delayLast,
+    // use marks of different sizes, so that equal values do not hide each other
+    size: 250 - 70 * modes.indexOf(cell.mode)
+  }))
+  const size = { field: "size", type: "quantitative", scale: null, legend: null }
+  const color = {
+    ...colored("series", modes.map((mode) => titles[mode])),
+    legend: { orient: "bottom", symbolType: "circle", symbolSize: 80, columns: 4 }
+  }
   return renderRow([{
     title: "last arrival in a ring (dashed: n − 1)",
     width: 380,
     height: 230,
-    layer: [
-      {
-        data: { values: sizes.map((nodes) => ({ nodes, value: ringBound(nodes) })) },
-        mark: { type: "line", strokeDash: [5, 4], color: "#777" },
-        encoding: { x, y }
-      },
-      {
-        data: {
-          // use marks of different sizes, so that equal values do not hide each other
-          values: cells.map((cell) => ({
-            series: titles[cell.mode],
-            nodes: cell.nodes,
-            value: cell.figures.delayLast,
-            size: 250 - 70 * modes.indexOf(cell.mode)
-          }))
-        },
-        mark: { type: "point", filled: true, opacity: 1 },
-        encoding: {
-          x,
-          y,
-          size: { field: "size", type: "quantitative", scale: null, legend: null },
-          color: {
-            ...colored("series", modes.map((mode) => titles[mode])),
-            legend: { orient: "bottom", symbolType: "circle", symbolSize: 80, columns: 4 }
-          }
-        }
-      }
-    ]
+    layer: [dashedLine(bound, { x, y }, { color: "#777", strokeWidth: 2 }), points(arrivals, { x, y, size, color })]
   }])
 }
 
@@ -425,7 +339,7 @@ export const spatial = (cells: ReadonlyArray<Cell<Spatial>>): Effect.Effect<stri
   const { nodes, remote } = cells[0]!
   const series = [`the lab: ${nodes - remote} and ${remote} nodes`, "published: the network of Xerox"]
   const color = { ...colored("series", series), legend: { orient: "bottom", labelLimit: 0 } }
-  const panel = (title: string, unit: string, name: "linkComparisons" | "delayLast") => {
+  const barPanel = (title: string, unit: string, name: "linkComparisons" | "delayLast") => {
     const values = cells.flatMap(({ choice, figures, runs }) =>
       [{ ...figures, linkComparisons: linkComparisons(runs).mean }, Published.spatial[choice]]
         .map((row, at) => ({ choice, series: series[at], value: row[name] }))
@@ -449,8 +363,8 @@ export const spatial = (cells: ReadonlyArray<Cell<Spatial>>): Effect.Effect<stri
     }
   }
   return renderRow([
-    panel("traffic on the link", "comparisons per round", "linkComparisons"),
-    panel("time until all nodes have the update", "rounds", "delayLast")
+    barPanel("traffic on the link", "comparisons per round", "linkComparisons"),
+    barPanel("time until all nodes have the update", "rounds", "delayLast")
   ])
 }
 
@@ -459,20 +373,20 @@ export const spatial = (cells: ReadonlyArray<Cell<Spatial>>): Effect.Effect<stri
 // -----------------------------------------------------------------------------
 
 /** Draws the costs, delays and residue of all strategies. */
-export const compare = (cells: ReadonlyArray<Cell<Compare<Name>>>): Effect.Effect<string> => {
+export const compare = (cells: ReadonlyArray<Cell<Compare>>): Effect.Effect<string> => {
   const strategies = distinct(cells.map(({ strategy }) => strategy))
   const titles = strategies.map((strategy) => get(strategy).title)
   const color = colored("series", titles, 3)
   const nodes = Math.max(...cells.map((cell) => cell.nodes))
   const these = cells.filter((cell) => cell.nodes === nodes)
   const losses = distinct(these.map(({ loss }) => loss))
-  const unlost = these.filter(({ loss }) => loss === Math.min(...losses))
-  const points = unlost.map((cell) => ({
+  const withLeastLoss = these.filter(({ loss }) => loss === Math.min(...losses))
+  const costs = withLeastLoss.map((cell) => ({
     series: get(cell.strategy).title,
     traffic: cell.figures.traffic,
     millis: cell.figures.delayLast * roundMillis
   }))
-  const curves = unlost.flatMap((cell) =>
+  const curves = withLeastLoss.flatMap((cell) =>
     milestones(cell).map((rounds, at) => ({
       series: get(cell.strategy).title,
       millis: rounds * roundMillis,
@@ -481,64 +395,46 @@ export const compare = (cells: ReadonlyArray<Cell<Compare<Name>>>): Effect.Effec
   )
   // the smallest residue that can be measured is a single missed node across all runs
   const floor = 10 ** Math.floor(Math.log10(1 / nodes / Math.max(...these.map(({ runs }) => runs.length))))
-  const left = these.map((cell) => ({
+  const residues = these.map((cell) => ({
     series: get(cell.strategy).title,
     loss: cell.loss,
     value: Math.max(floor, cell.figures.residue)
   }))
   const axis = shares(floor)
   const ticks = [50, 100, 200, 500, 1000, 2000, 5000]
+  const costAxes = {
+    x: quantitative("traffic", "copies sent per node", {
+      scale: { type: "log", domain: [0.8, 20], nice: false },
+      axis: { values: [1, 2, 5, 10, 20], format: "d" }
+    }),
+    y: quantitative("millis", "last arrival, in ms", {
+      scale: { type: "log", domain: [ticks[0], ticks.at(-1)], nice: false, clamp: true },
+      axis: { values: ticks, format: "d" }
+    }),
+    color
+  }
+  const timeAxes = {
+    x: quantitative("millis", "ms", {
+      scale: { type: "log", domain: [5, ticks.at(-1)], nice: false },
+      axis: { values: [5, 20, 100, 500, 2000], format: "d" }
+    }),
+    y: quantitative("share", null, wholeRange),
+    color,
+    // connect the points in the order of their shares
+    order: { field: "share" }
+  }
+  const lossAxes = {
+    x: quantitative("loss", "datagrams lost", { axis: { format: ".0%", tickCount: 4 } }),
+    y: quantitative("value", null, {
+      ...axis,
+      axis: { ...axis.axis, labelExpr: `datum.value <= ${floor * 1.01} ? 'nobody' : datum.label` }
+    }),
+    color
+  }
   return renderRow([
-    {
-      title: `one rumor, ${nodes} nodes: what it costs`,
-      width,
-      height,
-      data: { values: points },
-      mark: { type: "point", filled: true, size: 150, opacity: 1 },
-      encoding: {
-        x: quantitative("traffic", "copies sent per node", {
-          scale: { type: "log", domain: [0.8, 20], nice: false },
-          axis: { values: [1, 2, 5, 10, 20], format: "d" }
-        }),
-        y: quantitative("millis", "last arrival, in ms", {
-          scale: { type: "log", domain: [ticks[0], ticks.at(-1)], nice: false, clamp: true },
-          axis: { values: ticks, format: "d" }
-        }),
-        color
-      }
-    },
-    {
-      title: "nodes with the rumor over time",
-      width,
-      height,
-      data: { values: curves },
-      mark: { type: "line", strokeWidth: 2.5 },
-      encoding: {
-        x: quantitative("millis", "ms", {
-          scale: { type: "log", domain: [5, ticks.at(-1)], nice: false },
-          axis: { values: [5, 20, 100, 500, 2000], format: "d" }
-        }),
-        y: quantitative("share", null, { axis: { format: ".0%" }, scale: { domain: [0, 1] } }),
-        color,
-        // connect the points in the order of their shares
-        order: { field: "share" }
-      }
-    },
-    {
-      title: "missed without anti-entropy",
-      width,
-      height,
-      data: { values: left },
-      mark: { type: "line", strokeWidth: 2.5, point: { size: 40 } },
-      encoding: {
-        x: quantitative("loss", "datagrams lost", { axis: { format: ".0%", tickCount: 4 } }),
-        y: quantitative("value", null, {
-          ...axis,
-          axis: { ...axis.axis, labelExpr: `datum.value <= ${floor * 1.01} ? 'nobody' : datum.label` }
-        }),
-        color
-      }
-    }
+    panel(`one rumor, ${nodes} nodes: what it costs`, points(costs, costAxes, { size: 150 })),
+    panel("nodes with the rumor over time", line(curves, timeAxes)),
+    panel("missed without anti-entropy", line(residues, lossAxes, { point: { size: 40 } }))
   ])
 }
 
@@ -551,7 +447,7 @@ const milestones = ({ runs }: Cell<object>): ReadonlyArray<number> => {
   for (let at = 0; at <= milestoneSteps; at++) {
     const times = runs.flatMap(({ milestones }) => milestones.slice(at, at + 1))
     if (2 * times.length < runs.length) break
-    means.push(times.reduce((sum, time) => sum + time, 0) / times.length)
+    means.push(mean(times))
   }
   return means
 }

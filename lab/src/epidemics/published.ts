@@ -2,6 +2,7 @@
  * Published results for comparison: Demers et al. 1987, "Epidemic algorithms for replicated database maintenance",
  * §1.4, tables 1 to 3, for 1000 sites.
  */
+import type { Key as Rumor } from "./rumor.ts"
 
 export interface Row {
   readonly k: number
@@ -85,4 +86,10 @@ export const find = (setting: {
 export const spatial = {
   uniform: { linkComparisons: 75.7, delayLast: 7.8 },
   "by distance": { linkComparisons: 2.4, delayLast: 13.3 }
+}
+
+/** Returns the published results for a setting of `pnpm lab rumor`, if it has the conditions of the paper. */
+export const publishedOf = (key: Rumor): ReturnType<typeof find> => {
+  const isAsInPaper = key.connectionLimit === 0 && !key.eager && key.selection === "uniform" && key.loss === 0
+  return isAsInPaper && key.timing === "synchronous" ? find(key) : undefined
 }

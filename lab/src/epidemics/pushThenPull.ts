@@ -1,26 +1,32 @@
 /** `pnpm lab push-then-pull`: payloads and rounds of push-then-pull. */
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { json, oneOf, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { json, plot, print, seed, several, someOf, threads, write } from "../shared/flags.ts"
 import { table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
-import { type PushThenPull as Key, theoryOf } from "./keys.ts"
 import * as Plots from "./plots.ts"
 import { printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
+import * as Theory from "./theory.ts"
+
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  /** The option `pull` of push-then-pull, or the median-counter algorithm for comparison. */
+  readonly variant: "announced" | "always" | "median-counter"
+}
 
 export const command = Command.make(
   "push-then-pull",
   {
     nodes: Flags.sizes([1000]),
-    pull: several<"announced" | "always">(
+    pull: several(
       "pull",
       "announced: a node requests the rumor from a peer that has announced it. always: each node asks a random peer " +
         "in each round, as in the paper",
-      "some of announced, always",
-      oneOf(["announced", "always"]),
-      ["announced", ["announced"]]
+      someOf(["announced", "always"]),
+      ["announced"]
     ),
     medianCounter: Flag.Boolean("medianCounter").pipe(
       Flag.withDescription("Show the median-counter algorithm (Karp et al. 2000) as well"),
@@ -65,7 +71,7 @@ export const command = Command.make(
         Columns.redundant,
         Columns.control,
         Columns.delayLast,
-        { name: "last arrival in theory", unit: "rounds", figure: (cell) => theoryOf(cell).rounds.toFixed(1) },
+        { name: "last arrival in theory", unit: "rounds", figure: (cell) => Theory.ofVariant(cell).rounds.toFixed(1) },
         Columns.incomplete
       ],
       howToRead:
@@ -74,17 +80,17 @@ export const command = Command.make(
     })
     yield* print(
       [text],
-      printed({ seed, timing, selection, loss }, cells, (cell) => ({ theory: theoryOf(cell) })),
+      printed({ seed, timing, selection, loss }, cells, (cell) => ({ theory: Theory.ofVariant(cell) })),
       json
     )
   })
 ).pipe(
-  Command.withDescription(`Push-then-pull: each node gets about one copy of the rumor.
+  Command.withDescription(`Simulates push-then-pull: each node gets about one copy of the rumor.
 
   Mercier, Hayez, Matos 2017. Nodes push the rumor while few have it, so few get
   it twice. Then they only announce its id, and the others request it.
 ${Flags.legend}`),
-  Command.withShortDescription("Push first and pull later, for about one copy per node"),
+  Command.withShortDescription("Counts the copies and the rounds of push-then-pull"),
   Command.withExamples([
     {
       command:

@@ -1,14 +1,20 @@
 /** `pnpm lab ring`: each node contacts only its successor. */
 import { Effect } from "effect"
 import { Command } from "effect/cli"
-import { json, oneOf, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { json, plot, print, seed, several, someOf, threads, write } from "../shared/flags.ts"
 import { table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
-import { type Ring as Key, ringBound } from "./keys.ts"
 import * as Plots from "./plots.ts"
 import { printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
+import * as Theory from "./theory.ts"
+
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  readonly mode: "mail" | Theory.Mode
+}
 
 const modes = ["mail", "push", "pull", "pushPull"] as const
 
@@ -16,10 +22,7 @@ export const command = Command.make(
   "ring",
   {
     nodes: Flags.sizes([100]),
-    mode: several<Key["mode"]>("mode", "How a node passes the rumor on", `some of ${modes.join(", ")}`, oneOf(modes), [
-      "mail",
-      ["mail"]
-    ]),
+    mode: several("mode", "How a node passes the rumor on", someOf(modes), ["mail"]),
     timing: Flags.timing("synchronous"),
     loss: Flags.loss,
     runs: Flags.runs(10),
@@ -57,7 +60,7 @@ export const command = Command.make(
         { name: "mode", words: (cell) => cell.mode },
         Columns.nodes,
         Columns.delayLast,
-        { name: "limit without loss", unit: "rounds", figure: (cell) => ringBound(cell.nodes) },
+        { name: "limit without loss", unit: "rounds", figure: (cell) => Theory.ringBound(cell.nodes) },
         Columns.traffic,
         Columns.control,
         Columns.residue,
@@ -68,12 +71,12 @@ export const command = Command.make(
     })
     yield* print(
       [text],
-      printed({ seed, timing, loss }, cells, (cell) => ({ bound: ringBound(cell.nodes) })),
+      printed({ seed, timing, loss }, cells, (cell) => ({ bound: Theory.ringBound(cell.nodes) })),
       json
     )
   })
 ).pipe(
-  Command.withDescription(`A ring: every node tells its successor in the order of names.
+  Command.withDescription(`Simulates a ring: every node tells its successor in the order of names.
 
   A rumor reaches n nodes within n - 1 rounds. But one lost message stops it,
   unless the nodes use anti-entropy.
@@ -81,7 +84,7 @@ export const command = Command.make(
     mail                  each node tells its successor once
     push, pull, pushPull  anti-entropy: each node compares its data with its successor in each round
 ${Flags.legend}`),
-  Command.withShortDescription("Each node tells its successor: predictable, but slow"),
+  Command.withShortDescription("Spreads a rumor around a ring, which is predictable but slow"),
   Command.withExamples([
     {
       command: "lab ring --nodes 10,100,1000 --mode mail,push,pull,pushPull",

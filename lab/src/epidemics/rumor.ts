@@ -1,14 +1,31 @@
 /** `pnpm lab rumor`: rumor mongering, compared with the tables of Demers et al. 1987. */
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { int, isWhole, json, plot, print, seed, several, threads, write } from "../shared/flags.ts"
+import { int, json, plot, print, seed, several, threads, wholeNumbers, write } from "../shared/flags.ts"
 import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import * as Flags from "./flags.ts"
-import { publishedOf, type Rumor as Key } from "./keys.ts"
 import * as Plots from "./plots.ts"
+import { publishedOf } from "./published.ts"
 import { type Cell, printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
+import type * as Theory from "./theory.ts"
+
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  readonly mode: Theory.Mode
+  readonly interest: "feedback" | "blind"
+  readonly stop: "counter" | "coin"
+  readonly k: number
+  /** 0 means no limit. */
+  readonly connectionLimit: number
+  readonly hunting: number
+  readonly eager: boolean
+  readonly selection: Spread.Selection
+  readonly loss: number
+  readonly timing: Spread.Timing
+}
 
 const timings = (text: "synchronous" | "asynchronous" | "both"): ReadonlyArray<Spread.Timing> =>
   text === "both" ? ["synchronous", "asynchronous"] : [text]
@@ -69,15 +86,13 @@ export const command = Command.make(
       ),
       Flag.withDefault("counter")
     ),
-    k: several("k", "The number of such contacts", "whole numbers from 1 to 100", isWhole(1, 100), ["4", [4]]),
-    connectionLimit: int(
-      "connectionLimit",
-      "Contacts that a node accepts in a round, where 0 means no limit",
-      0,
-      1000,
-      0
-    ),
-    hunting: int("hunting", "Other peers that are tried when a contact was refused", 0, 100, 0),
+    k: several("k", "The number of such contacts", wholeNumbers({ min: 1, max: 100 }), [4]),
+    connectionLimit: int("connectionLimit", "Contacts that a node accepts in a round, where 0 means no limit", {
+      min: 0,
+      max: 1000,
+      default: 0
+    }),
+    hunting: int("hunting", "Other peers that are tried when a contact was refused", { min: 0, max: 100, default: 0 }),
     eager: Flag.Boolean("eager").pipe(
       Flag.withDescription("Push a rumor to one peer as soon as it is heard, as nodes do by default"),
       Flag.withDefault(false)
@@ -119,14 +134,14 @@ export const command = Command.make(
     yield* print([text(cells)], printed({ seed }, cells, published), json)
   })
 ).pipe(
-  Command.withDescription(`Rumor mongering: a node spreads a rumor until it loses interest.
+  Command.withDescription(`Simulates rumor mongering: a node spreads a rumor until it loses interest.
 
   Demers et al. 1987 §1.4. A node with the rumor tells one peer in each round. It
   stops after k contacts with peers that already had the rumor. The traffic ends
   by itself, but some nodes never get the rumor. With 1000 nodes and a setting of
   the paper, the table also has the published figures.
 ${Flags.legend}`),
-  Command.withShortDescription("Rumor mongering, beside the tables of Demers et al. 1987"),
+  Command.withShortDescription("Compares rumor mongering with the tables of Demers et al. 1987"),
   Command.withExamples([
     { command: "lab rumor --k 1,2,3,4,5", description: "The paper's table 1" },
     { command: "lab rumor --interest blind --stop coin --k 1,2,3,4,5", description: "Table 2" },

@@ -1,8 +1,8 @@
 /** Runs several settings, each with several seeds. */
 import { Effect } from "effect"
-import * as Pool from "../pool/pool.ts"
+import * as Pool from "../shared/pool.ts"
 import { type Figures, figures } from "./figures.ts"
-import type { Run, Setting } from "./spread.ts"
+import { type Run, type Setting, task } from "./spread.ts"
 
 /** Options of all experiments. */
 export interface Options {
@@ -27,7 +27,6 @@ export const run = Effect.fnUntraced(function*<Key extends { readonly nodes: num
     const setting = settingOf(key)
     const each = Math.max(1, Math.floor(batch / setting.nodes))
     return Array.from({ length: Math.ceil(runs / each) }, (_, part) => ({
-      _tag: "Spread" as const,
       setting,
       seeds: Array.from(
         { length: Math.min(each, runs - part * each) },
@@ -35,7 +34,7 @@ export const run = Effect.fnUntraced(function*<Key extends { readonly nodes: num
       )
     }))
   })
-  const results = yield* Pool.runAll<"Spread">(jobs, { threads, unit: "run" })
+  const results = yield* Pool.runAll(task, jobs, { threads, unit: "run", sizeOf: ({ seeds }) => seeds.length })
   let at = 0
   return keys.map((key): Cell<Key> => {
     const these: Array<Run> = []

@@ -6,11 +6,18 @@ import { count, table } from "../shared/table.ts"
 import * as Columns from "./columns.ts"
 import { linkComparisons, showEstimate } from "./figures.ts"
 import * as Flags from "./flags.ts"
-import type { Spatial as Key } from "./keys.ts"
 import * as Plots from "./plots.ts"
 import * as Published from "./published.ts"
 import { printed, run } from "./runs.ts"
 import * as Spread from "./spread.ts"
+
+/** The parameters that differ between the settings of this experiment. */
+export interface Key {
+  readonly nodes: number
+  /** Number of the nodes that are behind the link. */
+  readonly remote: number
+  readonly choice: keyof typeof Published.spatial
+}
 
 export const settingOf = ({ choice, nodes, remote }: Key): Spread.Setting => ({
   ...Spread.defaults,
@@ -25,8 +32,8 @@ export const settingOf = ({ choice, nodes, remote }: Key): Spread.Setting => ({
 export const command = Command.make(
   "spatial",
   {
-    local: int("local", "Nodes in the network in which the update begins", 1, 2000, 400),
-    remote: int("remote", "Nodes in the network behind the link", 1, 2000, 40),
+    local: int("local", "Nodes in the network in which the update begins", { min: 1, max: 2000, default: 400 }),
+    remote: int("remote", "Nodes in the network behind the link", { min: 1, max: 2000, default: 40 }),
     runs: Flags.runs(100),
     seed,
     threads,
@@ -65,7 +72,8 @@ export const command = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Two networks share one link. In each round, each node compares its data with one peer.
+  Command.withDescription(
+    `Simulates two networks that share one link. In each round, each node compares its data with one peer.
 
   Demers et al. 1987 §3: a uniform choice of peers overloads the link. If nodes
   prefer near peers, the link carries far less, and an update takes a little
@@ -73,8 +81,9 @@ export const command = Command.make(
 
     uniform       PeerSelection.uniform
     by distance   PeerSelection.spatial, with each network as a zone
-    paper         table 4 of the paper: the transatlantic link of Xerox's network`),
-  Command.withShortDescription("Two networks with one link: a uniform choice, and a preference for near peers"),
+    paper         table 4 of the paper: the transatlantic link of Xerox's network`
+  ),
+  Command.withShortDescription("Measures how a preference for near peers relieves the link between two networks"),
   Command.withExamples([
     { command: "lab spatial --plot spatial.svg", description: "Networks of about the size of those in the paper" },
     { command: "lab spatial --local 10 --remote 10", description: "Two small zones" }

@@ -16,7 +16,7 @@ import * as PeerSelection from "@effect-gossip/core/PeerSelection"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as BroadcastMachine from "../../../packages/core/src/broadcast/internal/machine.ts"
 import { combine, type SpreadReport } from "../../../packages/core/src/broadcast/internal/strategies/spreadReport.ts"
-import * as Experiment from "../experiment/Experiment.ts"
+import * as Experiment from "./Experiment.ts"
 import * as Strategies from "./strategies.ts"
 
 const { quietRounds } = Strategies
@@ -110,23 +110,67 @@ export const milestoneSteps = 50
 /** Number of rounds before the rumor is published. In this time, all nodes start their rounds. */
 const warmUp = 3
 
+/** Records when the nodes get the rumor. The fields have the meanings that they have in {@link Run}. */
+class Arrivals {
+  heard = 0
+  delayLast = 0
+  readonly milestones: Array<number> = []
+  readonly #nodes: number
+  #delaySum = 0
+
+  constructor(nodes: number) {
+    this.#nodes = nodes
+  }
+
+  get delayAverage(): number {
+    return this.heard <= 1 ? 0 : this.#delaySum / (this.heard - 1)
+  }
+
+  record(delay: number): void {
+    this.heard++
+    this.#delaySum += delay
+    this.delayLast = delay
+    while (this.heard * milestoneSteps >= this.milestones.length * this.#nodes) this.milestones.push(delay)
+  }
+}
+
+/** The state of a run at the end of a round. */
+interface Round {
+  readonly heard: number
+  readonly report: SpreadReport
+  /** Whether a node has got the rumor, or has sent its payload, in this round. */
+  readonly isActive: boolean
+  readonly hasPendingRequests: boolean
+}
+
+/**
+ * Returns whether a run ends after these rounds. Unless the setting ends it earlier, it ends when the rumor has died
+ * out: since the last active round, enough rounds were quiet. A round in which a node awaits a response is not quiet.
+ */
+const isFinished = (setting: Setting, rounds: ReadonlyArray<Round>): boolean => {
+  if (rounds.length > setting.atMost) return true
+  if (setting.untilAllKnow && rounds.at(-1)?.heard === setting.nodes) return true
+  const sinceActive = rounds.slice(rounds.findLastIndex((round) => round.isActive) + 1)
+  const quiet = sinceActive.filter((round) => !round.hasPendingRequests)
+  return quiet.length >= quietRoundsNeeded(setting)
+}
+
+/** Nodes that poll random peers can still find the rumor after many quiet rounds, so their runs wait longer. */
+const quietRoundsNeeded = ({ antiEntropy, strategy }: Setting): number => {
+  const isPolling = Strategies.polls(strategy) || antiEntropy !== undefined
+  return isPolling ? quietRounds.polling * (antiEntropy?.interval ?? 1) : quietRounds.silent
+}
+
 /** Runs a setting. The same seed gives the same run. */
 export const observe = (setting: Setting, seed: string): Run => {
-  const { antiEntropy, atMost, nodes, remote = 0, roundMillis, timing } = setting
+  const { antiEntropy, nodes, remote = 0, roundMillis, timing } = setting
   const isSynchronous = timing === "synchronous"
   const strategy = Strategies.make(setting.strategy, roundMillis)
-  const milestones: Array<number> = []
-  let heard = 0
-  let delaySum = 0
-  let delayLast = 0
-  let publishedAt = 0
-  const onRumor = () => {
-    heard++
-    const late = (experiment.now - publishedAt) / roundMillis
-    const delay = isSynchronous ? Math.floor(late) : late
-    delaySum += delay
-    delayLast = delay
-    while (heard * milestoneSteps >= milestones.length * nodes) milestones.push(delay)
+  const publishedAt = isSynchronous ? 0 : warmUp * roundMillis
+  const arrivals = new Arrivals(nodes)
+  const onRumor = (): void => {
+    const delay = (experiment.now - publishedAt) / roundMillis
+    arrivals.record(isSynchronous ? Math.floor(delay) : delay)
   }
   const protocol = BroadcastMachine.makeProtocol({
     ...Broadcast.defaults,
@@ -145,15 +189,12 @@ export const observe = (setting: Setting, seed: string): Run => {
     loss: setting.loss,
     zone: remote > 0 ? networkOf : undefined,
     latency: isSynchronous
-      ? Experiment.wave
+      ? Experiment.defaultLatency
       : Latency.logNormal({ median: roundMillis / 20, p99: roundMillis / 4 }),
     machine: (context) => protocol.make(context, undefined)
   })
 
-  if (!isSynchronous) {
-    publishedAt = warmUp * roundMillis
-    experiment.run({ until: publishedAt })
-  }
+  if (!isSynchronous) experiment.run({ until: publishedAt })
   let crossings = 0
   experiment.onDatagram((from, to, messages) => {
     // with a single rumor, a comparison has one digest
@@ -162,26 +203,24 @@ export const observe = (setting: Setting, seed: string): Run => {
   const before = tally(experiment.machines)
   experiment.step(0, (machine) => machine.publish("lab", new Uint8Array(setting.payload)))
 
-  const curve: Array<number> = []
-  const limit = Strategies.polls(setting.strategy) || antiEntropy !== undefined
-    ? quietRounds.polling * (antiEntropy?.interval ?? 1)
-    : quietRounds.silent
-  // keep the report of the last round with a payload, so that later pulls do not count
-  let last = before
-  for (let round = 0, quiet = 0; round <= atMost && quiet < limit; round++) {
-    // run until just before the next round starts
-    experiment.run({ until: publishedAt + (round + 1) * roundMillis - Experiment.wave })
-    const now = tally(experiment.machines)
-    if (heard > (curve.at(-1) ?? 0) || now.payloadMessages > last.payloadMessages) {
-      quiet = 0
-      last = now
-    } else if (experiment.machines.every(({ pendingRequests }) => pendingRequests === 0)) quiet++
-    curve.push(heard)
-    if (setting.untilAllKnow && heard === nodes) break
+  const rounds: Array<Round> = []
+  while (!isFinished(setting, rounds)) {
+    const nextRoundAt = publishedAt + (rounds.length + 1) * roundMillis
+    experiment.run({ until: nextRoundAt - Experiment.defaultLatency })
+    const previous = rounds.at(-1) ?? { heard: 0, report: before }
+    const report = tally(experiment.machines)
+    rounds.push({
+      heard: arrivals.heard,
+      report,
+      isActive: arrivals.heard > previous.heard || report.payloadMessages > previous.report.payloadMessages,
+      hasPendingRequests: experiment.machines.some(({ pendingRequests }) => pendingRequests > 0)
+    })
   }
 
+  // take the report of the last active round, so that later pulls do not count
+  const last = rounds.findLast((round) => round.isActive)?.report ?? before
   return {
-    heard,
+    heard: arrivals.heard,
     payload: last.payloadMessages,
     redundant: last.redundant,
     control: last.controlMessages - before.controlMessages,
@@ -191,15 +230,22 @@ export const observe = (setting: Setting, seed: string): Run => {
       const { controlMessages, payloadMessages } = tally([machine])
       return controlMessages + payloadMessages
     })),
-    delayAverage: heard <= 1 ? 0 : delaySum / (heard - 1),
-    delayLast,
+    delayAverage: arrivals.delayAverage,
+    delayLast: arrivals.delayLast,
     hops: last.hopsMax,
-    curve,
-    milestones,
+    curve: rounds.map((round) => round.heard),
+    milestones: arrivals.milestones,
     // round 0 has no comparisons
-    ...remote > 0 && { linkComparisons: crossings / (curve.length - 1) }
+    ...remote > 0 && { linkComparisons: crossings / (rounds.length - 1) }
   }
 }
+
+/** Runs a setting once for each seed. */
+export const observeSeeds = (job: { readonly setting: Setting; readonly seeds: ReadonlyArray<string> }) =>
+  job.seeds.map((seed) => observe(job.setting, seed))
+
+/** The task for the pool of threads. */
+export const task = { module: import.meta.url, run: observeSeeds }
 
 /** Combines the reports of all nodes. */
 const tally = (machines: ReadonlyArray<BroadcastMachine.BroadcastMachine>): SpreadReport => combine(reportsOf(machines))

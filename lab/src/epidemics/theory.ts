@@ -98,3 +98,14 @@ export const pushThenPullRounds = (pull: "announced" | "always", n: number): num
 
 /** The formula of {@link pushThenPullRounds} as text. */
 export const pushThenPullFormulas = { announced: "log₂(n / ln n)", always: formulas.pull }
+
+/** Returns the rounds of a variant of `pnpm lab push-then-pull`, without the constant term. */
+export const ofVariant = (
+  { nodes, variant }: { readonly nodes: number; readonly variant: "announced" | "always" | "median-counter" }
+): { readonly rounds: number; readonly formula: string } =>
+  variant === "median-counter"
+    ? { rounds: rounds("pushPull", nodes), formula: formulas.pushPull }
+    : { rounds: pushThenPullRounds(variant, nodes), formula: pushThenPullFormulas[variant] }
+
+/** Maximum number of rounds in a ring of `nodes` nodes, if no message is lost. */
+export const ringBound = (nodes: number): number => nodes - 1

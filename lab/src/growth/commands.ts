@@ -2,7 +2,8 @@
 import { Command, Flag } from "effect/cli"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { BadArguments, json, oneOf, plot, print, seed, several, write } from "../shared/flags.ts"
+import { mark, report } from "../shared/checks.ts"
+import { BadArguments, json, oneOrAll, plot, seed, write } from "../shared/flags.ts"
 import { rate, table } from "../shared/table.ts"
 import * as Counts from "./counts.ts"
 import * as Membership from "./membership.ts"
@@ -22,7 +23,7 @@ const formatRows = (rows: ReadonlyArray<Result>) =>
     rows,
     section: (row) => `${row.work[0]!.toUpperCase()}${row.work.slice(1)}`,
     columns: [
-      { name: "", words: (row) => row.holds ? "✓" : "✗" },
+      { name: "", words: (row) => mark(row.holds) },
       { name: "measured", words: (row) => row.measured },
       { name: "target", words: (row) => row.target }
     ],
@@ -44,10 +45,7 @@ const formatCurve = ({ axis, points, title, unit }: Plots.Measured) =>
 const command = Command.make(
   "growth",
   {
-    only: several("only", "The rows and curves to measure", `some of ${names.join(", ")}`, oneOf(names), [
-      "all",
-      names
-    ]),
+    only: oneOrAll("only", "The rows and curves to measure", names),
     quick: Flag.Boolean("quick").pipe(
       Flag.withDescription("Use small sizes. The targets apply to the full sizes"),
       Flag.withDefault(false)
@@ -72,20 +70,20 @@ const command = Command.make(
     )
     yield* write(plot, Plots.growth(curves))
     const tables = [...rows.length > 0 ? [formatRows(rows)] : [], ...curves.map(formatCurve)]
-    yield* print(tables, {
+    const figures = {
       ...options,
       rows: Object.fromEntries(rows.map(({ figures, name, ...row }) => [name, { ...row, ...figures }])),
-      curves: Object.fromEntries(curves.map(({ name, points }) => [name, points])),
-      holds: rows.every(({ holds }) => holds)
-    }, json)
+      curves: Object.fromEntries(curves.map(({ name, points }) => [name, points]))
+    }
+    yield* report({ tables, figures, holds: rows.every(({ holds }) => holds) }, json)
   })
 ).pipe(
   Command.withDescription(`Checks that costs stay flat while a cluster gets older and larger.
 
   A row compares one cost with its target. A curve shows the traffic of one node
   against the age or the size of the cluster, and --plot draws the curves.
-  With --json, "holds" is true if all measured rows meet their targets.`),
-  Command.withShortDescription("Costs against the age and the size of a cluster"),
+  If a row misses its target, the exit status is 1, and "holds" in the JSON is false.`),
+  Command.withShortDescription("Checks that costs stay flat while a cluster gets older and larger"),
   Command.withExamples([
     { command: "lab growth --quick", description: "Everything, at small sizes" },
     { command: "lab growth --only leave,suspect --json", description: "Two rows, for a script" },

@@ -8,6 +8,7 @@ import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import { quantile } from "../shared/statistics.ts"
 import type { Row } from "./row.ts"
 
 class News extends Topic.Service<News>()("lab/News", {
@@ -95,16 +96,17 @@ const latency: Row = {
           yield* sim.network.setDefaultLink({ latency: 1, loss: 0.05 })
           yield* publishFor(sim, messages)
           yield* sim.advance("20 seconds")
-          return latencies.toSorted((a, b) => a - b)
+          return latencies
         }))
-      const quantile = (share: number) => Math.round(latencies[Math.floor(share * latencies.length)]!)
+      const p99Millis = Math.round(quantile(latencies, 0.99))
+      const p999Millis = Math.round(quantile(latencies, 0.999))
       const missed = nodes * messages - latencies.length
       return {
         work: `messages among ${nodes} nodes, with 5% loss`,
-        measured: `p99 ${quantile(0.99)} ms, ${missed} missed`,
+        measured: `p99 ${p99Millis} ms, ${missed} missed`,
         target: `below ${maxP99Millis} ms, none missed`,
-        holds: quantile(0.99) < maxP99Millis && missed === 0,
-        figures: { p99Millis: quantile(0.99), p999Millis: quantile(0.999), missed }
+        holds: p99Millis < maxP99Millis && missed === 0,
+        figures: { p99Millis, p999Millis, missed }
       }
     })
 }

@@ -4,6 +4,7 @@ import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
+import { max, median } from "../shared/statistics.ts"
 import { runFormed } from "./prefill.ts"
 import type { Row } from "./row.ts"
 import { stepTimesDuring } from "./stepTimes.ts"
@@ -16,10 +17,7 @@ const maxRatio = 3
 const maxRequests = 500
 const maxStableMillis = 10
 
-const spreadOf = (values: ReadonlyArray<number>) => {
-  const sorted = [...values].sort((a, b) => a - b)
-  return { median: sorted[sorted.length >> 1]!, max: sorted.at(-1)! }
-}
+const spreadOf = (values: ReadonlyArray<number>) => ({ median: median(values), max: max(values) })
 
 const ratioOf = ({ max, median }: ReturnType<typeof spreadOf>) => max / median
 

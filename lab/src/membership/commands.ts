@@ -3,36 +3,33 @@
  */
 import { Effect, Result, Schema } from "effect"
 import { Command, Flag } from "effect/cli"
-import { formatMillis } from "../shared/durations.ts"
 import {
   BadArguments,
   duration,
+  durations,
   hour,
   int,
-  isProbability,
-  isWhole,
   json,
+  lossShares,
   milliseconds,
-  oneOf,
-  plot,
   print,
   seed,
   several,
+  someOf,
   threads,
-  write
+  wholeNumbers
 } from "../shared/flags.ts"
-import * as Detection from "./detection.ts"
 import * as Experiments from "./experiments.ts"
-import * as Plots from "./plots.ts"
 import * as Protocols from "./protocols.ts"
 import * as Tables from "./tables.ts"
 import { command as trace } from "./trace.ts"
+import * as Trial from "./trial.ts"
 
 // -----------------------------------------------------------------------------
 // flags
 // -----------------------------------------------------------------------------
 
-const stall = (initial: Detection.Trial["stall"]) =>
+const stall = (initial: Trial.Trial["stall"]) =>
   Flag.Literals("stall", ["process", "messages"]).pipe(
     Flag.withDescription(
       "What stalls: the whole process, as in a garbage collection; or what it sends and receives, while its timers " +
@@ -44,14 +41,13 @@ const stall = (initial: Detection.Trial["stall"]) =>
 const comparedProtocols = several(
   "protocols",
   "The protocols to compare",
-  `some of ${Protocols.names.join(", ")}`,
-  oneOf(Protocols.names),
-  ["all", Protocols.names]
+  someOf(Protocols.names),
+  Protocols.names
 )
 
 /** Validates the options of a trial, and reports the problem if they are invalid. */
-const check = (trial: Omit<Detection.Trial, "seed">, seed: string) =>
-  Schema.decodeUnknownEffect(Detection.Trial)({ ...trial, seed }).pipe(
+const check = (trial: Omit<Trial.Trial, "seed">, seed: string) =>
+  Schema.decodeUnknownEffect(Trial.Trial)({ ...trial, seed }).pipe(
     Effect.mapError((error) => new BadArguments({ problem: error.message }))
   )
 
@@ -72,26 +68,36 @@ const detection = Command.make(
       Flag.withDescription("An option of the protocol, such as probeInterval=2s; can be given again"),
       Flag.withDefault({})
     ),
-    nodes: int("nodes", "Nodes of the cluster", 2, 1000, Detection.defaults.nodes),
+    nodes: int("nodes", "Nodes of the cluster", { min: 2, max: 1000, default: Trial.defaults.nodes }),
     loss: Flag.Finite("loss").pipe(
       Flag.filter((loss) => loss >= 0 && loss <= 0.95, () => "a share from 0 to 0.95"),
       Flag.withDescription("Share of packets that are lost: 0 to 0.95"),
       Flag.withDefault(0)
     ),
-    paused: int("paused", "Nodes that stall now and then", 0, 999, Detection.defaults.paused),
+    paused: int("paused", "Nodes that stall now and then", { min: 0, max: 999, default: Trial.defaults.paused }),
     stall: stall("process"),
-    pauseFor: duration("pauseFor", "How long they stall", 1, hour, Detection.defaults.pauseFor),
-    pauseGap: duration("pauseGap", "How long they run in between", 1, hour, Detection.defaults.pauseGap),
-    latency: duration("latency", "How long a datagram takes", 0, 10_000, Detection.defaults.latency),
-    crashes: int("crashes", "Healthy nodes that crash, one after another", 0, 1000, Detection.defaults.crashes),
-    window: duration(
-      "window",
-      "How long false positives are counted, at least",
-      0,
-      24 * hour,
-      Detection.defaults.window
-    ),
-    runs: int("runs", "Clusters that are simulated, each with a seed of its own", 1, 100_000, 10),
+    pauseFor: duration("pauseFor", "How long they stall", { min: 1, max: hour, default: Trial.defaults.pauseFor }),
+    pauseGap: duration("pauseGap", "How long they run in between", {
+      min: 1,
+      max: hour,
+      default: Trial.defaults.pauseGap
+    }),
+    latency: duration("latency", "How long a datagram takes", { min: 0, max: 10_000, default: Trial.defaults.latency }),
+    crashes: int("crashes", "Healthy nodes that crash, one after another", {
+      min: 0,
+      max: 1000,
+      default: Trial.defaults.crashes
+    }),
+    window: duration("window", "How long false positives are counted, at least", {
+      min: 0,
+      max: 24 * hour,
+      default: Trial.defaults.window
+    }),
+    runs: int("runs", "Clusters that are simulated, each with a seed of its own", {
+      min: 1,
+      max: 100_000,
+      default: 10
+    }),
     seed,
     threads,
     json
@@ -99,7 +105,7 @@ const detection = Command.make(
   Effect.fnUntraced(function*({ json, runs, seed, set, threads, ...options }) {
     const settings = Protocols.parseSettings(options.protocol, set)
     if (Result.isFailure(settings)) return yield* new BadArguments({ problem: settings.failure })
-    const trial = { ...Detection.defaults, ...options, settings: settings.success }
+    const trial = { ...Trial.defaults, ...options, settings: settings.success }
     yield* check(trial, seed)
     const figures = yield* Experiments.detection(trial, runs, { seed, threads })
     const { crashes, latency, loss, nodes, pauseFor, pauseGap, paused, protocol, stall, window } = trial
@@ -120,7 +126,7 @@ const detection = Command.make(
     yield* print(Tables.detection(figures, trial), { ...setting, ...figures }, json)
   })
 ).pipe(
-  Command.withDescription(`How fast a protocol detects a crash, and how often it declares a running node dead.
+  Command.withDescription(`Measures how fast a protocol detects a crash, and how often it declares a running node dead.
 
   In each simulated cluster, all nodes join at once. Then some nodes stall again and
   again, and healthy ones crash at random moments and restart. The keys of --json:
@@ -131,7 +137,7 @@ const detection = Command.make(
                     about one incarnation of a member are one verdict
     load            datagrams, their bytes, and exchanges over streams, in an idle cluster
     join            milliseconds until each node knows all others`),
-  Command.withShortDescription("How fast a protocol detects a crash, and how often it is wrong"),
+  Command.withShortDescription("Measures how fast a protocol detects a crash, and how often it is wrong"),
   Command.withExamples([
     { command: "lab detection --nodes 128 --crashes 10 --runs 20", description: "How fast is a crash known?" },
     {
@@ -149,25 +155,28 @@ const loss = Command.make(
   "loss",
   {
     protocols: comparedProtocols,
-    losses: several("losses", "Shares of datagrams lost", "shares from 0 to 0.95", isProbability, [
-      Experiments.losses.join(","),
-      Experiments.losses
-    ]),
-    nodes: int("nodes", "Nodes of each cluster", 2, 500, 32),
-    crashes: int("crashes", "Nodes that crash in each, one after another", 1, 1000, 5),
-    window: duration("window", "How long false positives are counted, at least", 0, 24 * hour, 180_000),
-    runs: int("runs", "Clusters for each protocol and loss", 1, 10_000, 8),
+    losses: several("losses", "Shares of datagrams lost", lossShares, Experiments.losses),
+    nodes: int("nodes", "Nodes of each cluster", { min: 2, max: 500, default: 32 }),
+    crashes: int("crashes", "Nodes that crash in each, one after another", { min: 1, max: 1000, default: 5 }),
+    window: duration("window", "How long false positives are counted, at least", {
+      min: 0,
+      max: 24 * hour,
+      default: 180_000
+    }),
+    runs: int("runs", "Clusters for each protocol and loss", { min: 1, max: 10_000, default: 8 }),
     seed,
     threads,
-    plot,
     json
   },
-  Effect.fnUntraced(function*({ json, plot, seed, threads, ...what }) {
+  Effect.fnUntraced(function*({ json, seed, threads, ...what }) {
     const cells = yield* Experiments.loss(what, { seed, threads })
-    yield* write(plot, Plots.loss(cells, what))
     yield* print([Tables.loss(cells, what)], { ...what, seed, cells: cells.map(Experiments.printed) }, json)
   })
-).pipe(Command.withDescription("Detection time and false positives of the protocols, with growing packet loss"))
+).pipe(
+  Command.withDescription(
+    "Measures the detection time and the false positives of the protocols, with growing packet loss"
+  )
+)
 
 const lifeguard = Command.make(
   "lifeguard",
@@ -175,39 +184,40 @@ const lifeguard = Command.make(
     variants: several(
       "variants",
       "The parts of Lifeguard to compare",
-      `some of ${Protocols.variantNames.join(", ")}`,
-      oneOf(Protocols.variantNames),
-      ["all", Protocols.variantNames]
+      someOf(Protocols.variantNames),
+      Protocols.variantNames
     ),
-    nodes: int("nodes", "Nodes of each cluster", 4, 500, 128),
-    paused: several("paused", "How many stall at once", "whole numbers from 1 to 400", isWhole(1, 400), [
-      Experiments.pausedCounts.join(","),
-      Experiments.pausedCounts
-    ]),
+    nodes: int("nodes", "Nodes of each cluster", { min: 4, max: 500, default: 128 }),
+    paused: several("paused", "How many stall at once", wholeNumbers({ min: 1, max: 400 }), Experiments.pausedCounts),
     pauseFor: several(
       "pauseFor",
       "How long they stall",
-      "durations from 1ms to 1h",
-      (text) => milliseconds(text, 1, hour),
-      [Experiments.pauses.map(formatMillis).join(","), Experiments.pauses]
+      durations({ min: 1, max: hour }),
+      Experiments.pauses
     ),
     pauseGap: several(
       "pauseGap",
       "How long they run in between",
-      "durations from 1ms to 1h",
-      (text) => milliseconds(text, 1, hour),
-      [Experiments.gaps.map(formatMillis).join(","), Experiments.gaps]
+      durations({ min: 1, max: hour }),
+      Experiments.gaps
     ),
     stall: stall("messages"),
-    crashes: int("crashes", "Healthy nodes that crash in each, one after another", 0, 100, 3),
-    window: duration("window", "How long each cluster is watched, at least", 0, 24 * hour, 60_000),
-    runs: int("runs", "Seeds for each setting. The counts are means over the seeds", 1, 10_000, 3),
+    crashes: int("crashes", "Healthy nodes that crash in each, one after another", { min: 0, max: 100, default: 3 }),
+    window: duration("window", "How long each cluster is watched, at least", {
+      min: 0,
+      max: 24 * hour,
+      default: 60_000
+    }),
+    runs: int("runs", "Seeds for each setting. The counts are means over the seeds", {
+      min: 1,
+      max: 10_000,
+      default: 3
+    }),
     seed,
     threads,
-    plot,
     json
   },
-  Effect.fnUntraced(function*({ json, plot, seed, threads, ...what }) {
+  Effect.fnUntraced(function*({ json, seed, threads, ...what }) {
     const most = Math.max(...what.paused)
     if (most + 2 > what.nodes) {
       return yield* new BadArguments({
@@ -215,7 +225,6 @@ const lifeguard = Command.make(
       })
     }
     const cells = yield* Experiments.lifeguard(what, { seed, threads })
-    yield* write(plot, Plots.lifeguard(cells, what))
     const totals = Experiments.lifeguardTotals(cells)
     yield* print(
       [Tables.lifeguard(totals, what)],
@@ -224,35 +233,34 @@ const lifeguard = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`How each part of Lifeguard reduces the false positives of SWIM.
+  Command.withDescription(`Measures how each part of Lifeguard reduces the false positives of SWIM.
 
   The interval experiment of the Lifeguard paper (Dadgar, Phillips, Currey 2017, §V). Some nodes stall again and
   again, while healthy nodes crash at random moments. One cluster runs for each combination of --paused,
   --pauseFor and --pauseGap.`),
-  Command.withShortDescription("How each part of Lifeguard reduces the false positives of SWIM")
+  Command.withShortDescription("Measures how each part of Lifeguard reduces the false positives of SWIM")
 )
 
 const load = Command.make(
   "load",
   {
     protocols: comparedProtocols,
-    sizes: several("sizes", "Sizes of clusters", "whole numbers from 2 to 1000", isWhole(2, 1000), [
-      Experiments.sizes.join(","),
-      Experiments.sizes
-    ]),
-    idle: duration("idle", "Duration of the measurement, which is shorter above 64 nodes", 10_000, hour, 60_000),
-    runs: int("runs", "Clusters for each size", 1, 1000, 1),
+    sizes: several("sizes", "Sizes of clusters", wholeNumbers({ min: 2, max: 1000 }), Experiments.sizes),
+    idle: duration("idle", "Duration of the measurement, which is shorter above 64 nodes", {
+      min: 10_000,
+      max: hour,
+      default: 60_000
+    }),
+    runs: int("runs", "Clusters for each size", { min: 1, max: 1000, default: 1 }),
     seed,
     threads,
-    plot,
     json
   },
-  Effect.fnUntraced(function*({ json, plot, seed, threads, ...what }) {
+  Effect.fnUntraced(function*({ json, seed, threads, ...what }) {
     const cells = yield* Experiments.load(what, { seed, threads })
-    yield* write(plot, Plots.load(cells))
     yield* print([Tables.load(cells, what)], { ...what, seed, cells: cells.map(Experiments.printed) }, json)
   })
-).pipe(Command.withDescription("The traffic of an idle node, for several cluster sizes"))
+).pipe(Command.withDescription("Measures the traffic of an idle node, for several cluster sizes"))
 
 /** The commands of `pnpm lab` that simulate membership protocols. */
 export const commands = [trace, detection, loss, lifeguard, load] as const

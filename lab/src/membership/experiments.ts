@@ -1,8 +1,10 @@
 /** The experiments on membership. An experiment runs several settings, and repeats each setting with several seeds. */
 import { Effect } from "effect"
-import * as Pool from "../pool/pool.ts"
-import * as Detection from "./detection.ts"
+import * as Pool from "../shared/pool.ts"
+import * as Figures from "./figures.ts"
+import type { Counts } from "./observer.ts"
 import * as Protocols from "./protocols.ts"
+import * as Trial from "./trial.ts"
 
 /** Options of all experiments. */
 export interface Options {
@@ -12,8 +14,8 @@ export interface Options {
 
 /** A setting with its results. */
 export type Cell<Key> = Key & {
-  readonly figures: Detection.Figures
-  readonly observations: ReadonlyArray<Detection.Observation>
+  readonly figures: Figures.Figures
+  readonly observations: ReadonlyArray<Trial.Observation>
 }
 
 const seedOf = (seed: string, run: number) => `${seed}/${run}`
@@ -22,19 +24,16 @@ const seedOf = (seed: string, run: number) => `${seed}/${run}`
 const run = Effect.fnUntraced(function*<Key extends object>(
   keys: ReadonlyArray<Key>,
   runs: number,
-  trialOf: (key: Key) => Omit<Detection.Trial, "seed">,
+  trialOf: (key: Key) => Omit<Trial.Trial, "seed">,
   { seed, threads }: Options
 ) {
   const trials = keys.flatMap((key) =>
-    Array.from({ length: runs }, (_, index): Detection.Trial => ({ ...trialOf(key), seed: seedOf(seed, index) }))
+    Array.from({ length: runs }, (_, index): Trial.Trial => ({ ...trialOf(key), seed: seedOf(seed, index) }))
   )
-  const observations = yield* Pool.runAll<"Detection">(
-    trials.map((trial) => ({ _tag: "Detection", trial })),
-    { threads, unit: "cluster" }
-  )
+  const observations = yield* Pool.runAll(Trial.task, trials, { threads, unit: "cluster" })
   return keys.map((key, index): Cell<Key> => {
     const these = observations.slice(index * runs, (index + 1) * runs)
-    return { ...key, figures: Detection.figures(these), observations: these }
+    return { ...key, figures: Figures.figures(these), observations: these }
   })
 })
 
@@ -43,7 +42,7 @@ const run = Effect.fnUntraced(function*<Key extends object>(
 // -----------------------------------------------------------------------------
 
 /** Runs one setting. */
-export const detection = (trial: Omit<Detection.Trial, "seed">, runs: number, options: Options) =>
+export const detection = (trial: Omit<Trial.Trial, "seed">, runs: number, options: Options) =>
   Effect.map(run([{}], runs, () => trial, options), ([cell]) => cell!.figures)
 
 // -----------------------------------------------------------------------------
@@ -73,7 +72,7 @@ export const loss = (
     what.protocols.flatMap((protocol) => what.losses.map((loss): LossKey => ({ protocol, loss }))),
     what.runs,
     ({ loss, protocol }) => ({
-      ...Detection.defaults,
+      ...Trial.defaults,
       protocol,
       loss,
       nodes: what.nodes,
@@ -105,7 +104,7 @@ export const lifeguard = (
     readonly pauseFor: ReadonlyArray<number>
     readonly pauseGap: ReadonlyArray<number>
     readonly nodes: number
-    readonly stall: Detection.Trial["stall"]
+    readonly stall: Trial.Trial["stall"]
     readonly crashes: number
     readonly window: number
     readonly runs: number
@@ -122,7 +121,7 @@ export const lifeguard = (
     ),
     what.runs,
     ({ paused, pauseFor, pauseGap, variant }) => ({
-      ...Detection.defaults,
+      ...Trial.defaults,
       protocol: "swim",
       settings: Protocols.variants[variant].settings,
       nodes: what.nodes,
@@ -158,8 +157,8 @@ export interface LifeguardTotal {
   readonly aboutHealthyPerNodeHour: number
   readonly factor: number | null
   readonly factorAtHealthy: number | null
-  readonly firstMillis: Detection.Summary
-  readonly allMillis: Detection.Summary
+  readonly firstMillis: Figures.Summary
+  readonly allMillis: Figures.Summary
   readonly missed: number
 }
 
@@ -167,7 +166,7 @@ export interface LifeguardTotal {
 export const lifeguardTotals = (cells: ReadonlyArray<Cell<LifeguardKey>>): ReadonlyArray<LifeguardTotal> => {
   const of = (variant: Protocols.Variant) => {
     const observations = cells.filter((cell) => cell.variant === variant).flatMap((cell) => cell.observations)
-    return observations.length === 0 ? undefined : Detection.figures(observations)
+    return observations.length === 0 ? undefined : Figures.figures(observations)
   }
   const plain = of("plain")?.falsePositives.aboutHealthy
   const factor = (before: number | undefined, now: number) =>
@@ -177,7 +176,7 @@ export const lifeguardTotals = (cells: ReadonlyArray<Cell<LifeguardKey>>): Reado
     if (figures === undefined) return []
     const { detection, falsePositives } = figures
     const { aboutHealthy, aboutHealthyPerNodeHour, aboutPaused } = falsePositives
-    const total = ({ byHealthy, byPaused }: Detection.Counts) => byHealthy + byPaused
+    const total = ({ byHealthy, byPaused }: Counts) => byHealthy + byPaused
     const seeds = cells[0]!.observations.length
     return [{
       variant,
@@ -189,7 +188,7 @@ export const lifeguardTotals = (cells: ReadonlyArray<Cell<LifeguardKey>>): Reado
       factorAtHealthy: factor(plain?.byHealthy, aboutHealthy.byHealthy),
       firstMillis: detection.firstMillis,
       allMillis: detection.allMillis,
-      missed: detection.missedByAll
+      missed: detection.missedByAny
     }]
   })
 }
@@ -222,7 +221,7 @@ export const load = (
     what.protocols.flatMap((protocol) => what.sizes.map((nodes): LoadKey => ({ protocol, nodes }))),
     what.runs,
     ({ nodes, protocol }) => ({
-      ...Detection.defaults,
+      ...Trial.defaults,
       protocol,
       nodes,
       crashes: 0,

@@ -1,9 +1,10 @@
 /** Formats the results of the experiments on membership. */
 import { formatMillis } from "../shared/durations.ts"
 import { type Column, count, percent, rate, seconds, table } from "../shared/table.ts"
-import type { Figures, Summary, Trial } from "./detection.ts"
 import type { Cell, LifeguardTotal, LoadKey, LossKey } from "./experiments.ts"
+import type { Figures, Summary } from "./figures.ts"
 import * as Protocols from "./protocols.ts"
+import type { Trial } from "./trial.ts"
 
 interface Sizes {
   readonly nodes: number
@@ -17,10 +18,10 @@ const protocol: Column<{ readonly protocol: Protocols.Name }> = {
   words: (row) => Protocols.get(row.protocol).title
 }
 
-/** The median and the 99th percentile of a time. */
+/** The median and the maximum of a time. */
 const times = <Row>(name: string, of: (row: Row) => Summary): ReadonlyArray<Column<Row>> => [
   { name: `${name}, median`, unit: "s", figure: (row) => seconds(of(row).median) },
-  { name: `${name}, 99% of crashes`, unit: "s", figure: (row) => seconds(of(row).p99) }
+  { name: `${name}, longest`, unit: "s", figure: (row) => seconds(of(row).max) }
 ]
 
 const missed = { name: "not known to all in 5 min", unit: "crashes" }
@@ -53,18 +54,19 @@ export const detection = (figures: Figures, trial: Omit<Trial, "seed">) => {
     title: `How fast ${title} detects a crash (${conditions})`,
     rows: [
       { event: "the first node suspects it", ...detection.suspectedMillis, missed: "" },
-      { event: "the first node declares it dead", ...detection.firstMillis, missed: detection.missedByAny },
-      { event: "all healthy nodes declare it dead", ...detection.allMillis, missed: detection.missedByAll }
+      { event: "the first node declares it dead", ...detection.firstMillis, missed: detection.missedByAll },
+      { event: "all healthy nodes declare it dead", ...detection.allMillis, missed: detection.missedByAny }
     ],
     columns: [
       { name: "after a member has crashed", words: (row) => row.event },
       { name: "mean", unit: "s", figure: (row) => seconds(row.mean) },
       { name: "median", unit: "s", figure: (row) => seconds(row.median) },
-      { name: "99% of crashes", unit: "s", figure: (row) => seconds(row.p99) },
+      { name: "99% of crashes", unit: "s", figure: (row) => row.p99 === null ? "-" : seconds(row.p99) },
       { name: "longest", unit: "s", figure: (row) => seconds(row.max) },
       { name: "not within 5 min", unit: "crashes", figure: (row) => row.missed }
     ],
-    howToRead: "Each time counts from the crash, which is silent like a loss of power, and lower is better."
+    howToRead: "Each time counts from the crash, which is silent like a loss of power, and lower is better. " +
+      "The column for 99% needs at least 100 crashes."
   })
   const mistakes = table({
     title: `How often ${title} declares a running member dead (${
@@ -100,7 +102,7 @@ export const loss = (cells: ReadonlyArray<Cell<LossKey>>, what: Sizes) =>
       { name: "packet loss", unit: "%", figure: (cell) => percent(cell.loss) },
       ...times("one node knows", (cell: Cell<LossKey>) => cell.figures.detection.firstMillis),
       ...times("all know", (cell: Cell<LossKey>) => cell.figures.detection.allMillis),
-      { ...missed, figure: ({ figures }) => figures.detection.missedByAll },
+      { ...missed, figure: ({ figures }) => figures.detection.missedByAny },
       {
         name: "running members declared dead",
         unit: "per node and hour",

@@ -5,7 +5,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { makeProtocol } from "../../../packages/core/src/broadcast/internal/machine.ts"
 import { combine } from "../../../packages/core/src/broadcast/internal/strategies/spreadReport.ts"
-import * as Experiment from "../../src/experiment/Experiment.ts"
+import * as Experiment from "../../src/epidemics/Experiment.ts"
 
 // -----------------------------------------------------------------------------
 // Demers et al. 1987, tables 1 to 3

@@ -3,7 +3,6 @@ import { Effect } from "effect"
 import { messagesPerExchange } from "../../src/epidemics/antiEntropy.ts"
 import * as Contenders from "../../src/epidemics/contenders.ts"
 import { estimate, figures, linkComparisons, showEstimate } from "../../src/epidemics/figures.ts"
-import * as Keys from "../../src/epidemics/keys.ts"
 import { lastRounds } from "../../src/epidemics/lastRounds.ts"
 import * as Plots from "../../src/epidemics/plots.ts"
 import * as Published from "../../src/epidemics/published.ts"
@@ -201,9 +200,9 @@ describe("nodes in a ring", () => {
   it("nodes in a ring need n - 1 rounds to spread a rumor, and half of that with push-pull", () => {
     const ring = { selection: "ring" as const, nodes: 50 }
     const [mail] = runs({ ...ring, strategy: rumor({ interest: "blind", k: 1 }) }, 1)
-    assert.deepStrictEqual([mail!.delayLast, mail!.payload], [Keys.ringBound(50), 50])
+    assert.deepStrictEqual([mail!.delayLast, mail!.payload], [Theory.ringBound(50), 50])
     for (const mode of ["push", "pull"] as const) {
-      assert.strictEqual(runs({ ...ring, ...simple(mode) }, 1)[0]!.delayLast, Keys.ringBound(50))
+      assert.strictEqual(runs({ ...ring, ...simple(mode) }, 1)[0]!.delayLast, Theory.ringBound(50))
     }
     // with push-pull, the rumor spreads in both directions
     assert.strictEqual(runs({ ...ring, ...simple("pushPull") }, 1)[0]!.delayLast, 25)
@@ -245,11 +244,11 @@ const plain = {
 describe("published results", () => {
   it("the published results can be looked up by the parameters of a setting", () => {
     const key = { ...plain, nodes: 1000, mode: "pull", interest: "feedback", stop: "counter", k: 2 } as const
-    assert.strictEqual(Keys.publishedOf(key)?.residue, 5.8e-4)
-    assert.strictEqual(Keys.publishedOf(key)?.table, 3)
-    assert.strictEqual(Keys.publishedOf({ ...key, nodes: 999 }), undefined)
-    assert.strictEqual(Keys.publishedOf({ ...key, k: 9 }), undefined)
-    assert.strictEqual(Keys.publishedOf({ ...key, mode: "pushPull" }), undefined)
+    assert.strictEqual(Published.publishedOf(key)?.residue, 5.8e-4)
+    assert.strictEqual(Published.publishedOf(key)?.table, 3)
+    assert.strictEqual(Published.publishedOf({ ...key, nodes: 999 }), undefined)
+    assert.strictEqual(Published.publishedOf({ ...key, k: 9 }), undefined)
+    assert.strictEqual(Published.publishedOf({ ...key, mode: "pushPull" }), undefined)
     for (
       const variation of [
         { timing: "asynchronous" },
@@ -258,7 +257,7 @@ describe("published results", () => {
         { connectionLimit: 1 },
         { selection: "ring" }
       ] as const
-    ) assert.strictEqual(Keys.publishedOf({ ...key, ...variation }), undefined)
+    ) assert.strictEqual(Published.publishedOf({ ...key, ...variation }), undefined)
     assert.strictEqual(Published.tables.length, 3)
   })
 })

@@ -2,16 +2,14 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Result, Schema } from "effect"
 import * as path from "node:path"
 import { runSync } from "../../../tests/support/processes.ts"
-import * as Detection from "../../src/membership/detection.ts"
-import type * as Experiments from "../../src/membership/experiments.ts"
-import * as Plots from "../../src/membership/plots.ts"
+import * as Figures from "../../src/membership/figures.ts"
 import * as Protocols from "../../src/membership/protocols.ts"
+import * as Trial from "../../src/membership/trial.ts"
 import { formatMillis, parseMillis } from "../../src/shared/durations.ts"
 import { runCommand } from "../support/runCommand.ts"
-import { checkSvg } from "../support/svg.ts"
 
-const trial = (options: Partial<Detection.Trial>): Detection.Trial => ({
-  ...Detection.defaults,
+const trial = (options: Partial<Trial.Trial>): Trial.Trial => ({
+  ...Trial.defaults,
   protocol: "swim",
   nodes: 8,
   settle: 5000,
@@ -23,10 +21,10 @@ const trial = (options: Partial<Detection.Trial>): Detection.Trial => ({
 
 describe("trials", () => {
   it("a trial has the same result for the same seed, and a different result for another seed", () => {
-    const once = Detection.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500 }))
-    assert.deepStrictEqual(Detection.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500 })), once)
+    const once = Trial.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500 }))
+    assert.deepStrictEqual(Trial.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500 })), once)
     assert.notStrictEqual(
-      Detection.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500, seed: "other" })).traceHash,
+      Trial.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500, seed: "other" })).traceHash,
       once.traceHash
     )
   })
@@ -39,10 +37,10 @@ describe("trials", () => {
     ] as const
   ) {
     it(`a trial detects all crashes with ${protocol}, and declares no running node dead`, () => {
-      const observation = Detection.observe(trial({ protocol, settings, crashes: 3 }))
-      const { detection, falsePositives, join, load } = Detection.figures([observation])
+      const observation = Trial.observe(trial({ protocol, settings, crashes: 3 }))
+      const { detection, falsePositives, join, load } = Figures.figures([observation])
       assert.strictEqual(observation.detections.length, 3)
-      assert.strictEqual(detection.missedByAll, 0)
+      assert.strictEqual(detection.missedByAny, 0)
       for (const { all, first, suspected } of observation.detections) {
         assert(suspected! > 0 && suspected! <= first! && first! <= all! && all! < within, JSON.stringify(observation))
       }
@@ -54,7 +52,7 @@ describe("trials", () => {
   }
 
   it("a trial counts wrong reports about paused nodes separately from wrong reports about healthy nodes", () => {
-    const { falsePositives, falseVerdicts, nodeSeconds } = Detection.observe(
+    const { falsePositives, falseVerdicts, nodeSeconds } = Trial.observe(
       trial({ paused: 2, pauseFor: 30_000, pauseGap: 5000, crashes: 0, window: 35_000 })
     )
     assert.strictEqual(nodeSeconds, 8 * 35)
@@ -66,7 +64,7 @@ describe("trials", () => {
 
   it("a stalled node wrongly declares far fewer nodes dead with Lifeguard than without it", () => {
     const about = (variant: Protocols.Variant) =>
-      Detection.observe(trial({
+      Trial.observe(trial({
         settings: Protocols.variants[variant].settings,
         paused: 1,
         stall: "messages",
@@ -85,7 +83,7 @@ describe("trials", () => {
   })
 
   it("a trial refuses invalid options", () => {
-    const decode = (options: object) => Schema.decodeUnknownResult(Detection.Trial)({ ...trial({}), ...options })
+    const decode = (options: object) => Schema.decodeUnknownResult(Trial.Trial)({ ...trial({}), ...options })
     assert(Result.isSuccess(decode({})))
     for (const wrong of [{ nodes: 1 }, { loss: 1 }, { protocol: "paxos" }, { pauseFor: 0 }, { paused: 7 }]) {
       assert(Result.isFailure(decode(wrong)), JSON.stringify(wrong))
@@ -94,10 +92,19 @@ describe("trials", () => {
 })
 
 describe("figures", () => {
-  it("the figures are means and nearest-rank percentiles, and leave out crashes that were not detected", () => {
+  it("the figures are means and interpolated percentiles, and leave out crashes that were not detected", () => {
     const values = Array.from({ length: 200 }, (_, index) => 200 - index)
-    assert.deepStrictEqual(Detection.summarize([null, ...values]), { mean: 101, median: 100, p99: 198, max: 200 })
-    assert.deepStrictEqual(Detection.summarize([null]), { mean: null, median: null, p99: null, max: null })
+    assert.deepStrictEqual(Figures.summarize([null, ...values]), { mean: 101, median: 101, p99: 198, max: 200 })
+    assert.deepStrictEqual(Figures.summarize([null]), { mean: null, median: null, p99: null, max: null })
+  })
+
+  it("has no 99th percentile for fewer than 100 crashes", () => {
+    assert.deepStrictEqual(Figures.summarize([10, 20, 60]), { mean: 30, median: 20, p99: null, max: 60 })
+  })
+
+  it("counts a crash that only some nodes have detected as missed by any, but not as missed by all", () => {
+    const observation = { ...Trial.observe(trial({ nodes: 3 })), detections: [{ suspected: 1, first: 2, all: null }] }
+    assert.deepInclude(Figures.figures([observation]).detection, { missedByAny: 1, missedByAll: 0 })
   })
 
   it("durations are read and printed in the same notation", () => {
@@ -112,40 +119,6 @@ describe("figures", () => {
     ])
     assert.deepStrictEqual([128, 1000, 16_384].map(formatMillis), ["128ms", "1s", "16.384s"])
   })
-})
-
-describe("plots", () => {
-  const cell = <Key>(key: Key, observation: Detection.Observation): Experiments.Cell<Key> => ({
-    ...key,
-    observations: [observation],
-    figures: Detection.figures([observation])
-  })
-  const observation = Detection.observe(trial({ nodes: 4 }))
-  it.effect("the plots are well-formed SVG", () =>
-    Effect.gen(function*() {
-      const { names } = Protocols
-      const titles = names.map((name) => Protocols.get(name).title)
-      checkSvg(
-        yield* Plots.loss(
-          names.flatMap((protocol) => [0, 0.5].map((loss) => cell({ protocol, loss }, observation))),
-          { nodes: 4 }
-        ),
-        ...titles
-      )
-      checkSvg(
-        yield* Plots.load(names.flatMap((protocol) => [8, 16].map((nodes) => cell({ protocol, nodes }, observation)))),
-        ...titles
-      )
-      checkSvg(
-        yield* Plots.lifeguard(
-          Protocols.variantNames.flatMap((variant) =>
-            [128, 32_768].map((pauseFor) => cell({ variant, paused: 1, pauseFor, pauseGap: 64 }, observation))
-          ),
-          { nodes: 4 }
-        ),
-        ...Protocols.variantNames.map((variant) => Protocols.variants[variant].title)
-      )
-    }))
 })
 
 describe("pnpm lab", () => {

@@ -22,7 +22,8 @@ export class Agenda<A> {
   at(moment: number): Bucket<A> {
     let bucket = this.#buckets.get(moment)
     if (bucket === undefined) {
-      this.#buckets.set(moment, bucket = { inOrder: [], shuffled: [] })
+      bucket = { inOrder: [], shuffled: [] }
+      this.#buckets.set(moment, bucket)
       this.#push(moment)
     }
     return bucket

@@ -2,8 +2,8 @@ import type { Machine, ProtocolContext } from "@effect-gossip/core/Protocol"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import { assert, describe, it } from "@effect/vitest"
 import type { Message } from "../../../packages/core/src/allMessages.ts"
-import { Agenda } from "../../src/experiment/agenda.ts"
-import * as Experiment from "../../src/experiment/Experiment.ts"
+import { Agenda } from "../../src/epidemics/agenda.ts"
+import * as Experiment from "../../src/epidemics/Experiment.ts"
 
 const nack = (nonce: number): Message => ({ _tag: "Nack", nonce })
 
@@ -75,7 +75,7 @@ describe("an experiment", () => {
     }
     const times = run("a")
     assert.isAbove(times.length, 60)
-    for (const line of times.slice(1)) assert.strictEqual(Number(line.split(" ")[1]) % 100, Experiment.wave)
+    for (const line of times.slice(1)) assert.strictEqual(Number(line.split(" ")[1]) % 100, Experiment.defaultLatency)
     assert.deepStrictEqual(run("a"), times)
     assert.notDeepEqual(run("b"), times)
   })
@@ -118,17 +118,15 @@ describe("an experiment", () => {
     assert.isAbove(new Set(delays).size, 50)
   })
 
-  it("runs until a given time, or until a condition ends the run", () => {
+  it("runs until a given time, or until no event is left", () => {
     let reached = 0
     const experiment = make({}, 2, () => reached++)
     start(experiment)
     experiment.run({ until: 150 })
     assert.strictEqual(experiment.now, 150)
     const before = reached
-    experiment.run({ until: Infinity, while: () => reached === before })
-    assert.isAbove(reached, before)
-    assert.isBelow(experiment.now, 1000)
     experiment.run({ until: Infinity })
+    assert.isAbove(reached, before)
     assert.isFinite(experiment.now)
   })
 
