@@ -1,10 +1,11 @@
 /** `pnpm add-ons bench`: measures the figures that the guides of the add-ons quote, on this machine. */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Console, Effect, Option } from "effect"
-import { Command, Flag } from "effect/cli"
+import { Effect } from "effect"
+import { Command } from "effect/cli"
 import { FetchHttpClient } from "effect/http"
 import { costsCommand } from "../lab/src/bench/costs/command.ts"
+import { report } from "../lab/src/shared/checks.ts"
 import { int, json, oneOrAll } from "../lab/src/shared/flags.ts"
 import { kinds, payloads } from "./cluster/bench/calls/cases.ts"
 import * as calls from "./cluster/bench/calls/measure.ts"
@@ -35,29 +36,29 @@ const calling = Command.make(
     const cases = kinds.flatMap((kind) =>
       payloads.flatMap((payload) => callers.map((count) => ({ kind, payload, callers: Number(count) })))
     )
-    const figures = yield* calls.measure({ cases, millis, turns })
-    if (json) yield* Console.log(JSON.stringify(figures))
+    yield* report(yield* calls.measure({ cases, millis, turns }), json)
   })
 ).pipe(
-  Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 4 minutes")
+  Command.withDescription("Compares RPCs and entity calls between two processes with Effect's sockets: about 4 minutes")
 )
 
 const deploying = Command.make(
   "deploys",
   {
-    rows: oneOrAll("only", "Measure only this row", deployRows),
+    rows: oneOrAll("only", "Measure only these rows", deployRows),
     setups: oneOrAll(
       "setup",
-      "Measure only this set-up, or repeat the flag. `leases` has a lease store, and `plain` has no gossip",
+      "Measure only these set-ups. `leases` has a lease store, and `plain` has no gossip",
       setups
     ),
     json
   },
   Effect.fn(function*({ json, rows, setups }) {
-    const figures = yield* deploys.measure(rows, setups)
-    if (json) yield* Console.log(JSON.stringify(figures))
+    yield* report(yield* deploys.measure(rows, setups), json)
   })
-).pipe(Command.withDescription("How long entities stall in deploys and faults: about 15 minutes, with PostgreSQL"))
+).pipe(
+  Command.withDescription("Measures how long entities stall in deploys and faults: about 15 minutes, with PostgreSQL")
+)
 
 const persisting = Command.make(
   "durable",
@@ -69,12 +70,11 @@ const persisting = Command.make(
     json
   },
   Effect.fn(function*({ json, ...options }) {
-    const figures = yield* durable.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
+    yield* report(yield* durable.measure(options), json)
   })
 ).pipe(
   Command.withDescription(
-    "Durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
+    "Measures durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
   )
 )
 
@@ -86,45 +86,45 @@ const importing = Command.make(
     json
   },
   Effect.fn(function*({ json, ...options }) {
-    const figures = yield* manyIds.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
+    yield* report(yield* manyIds.measure(options), json)
   })
-).pipe(Command.withDescription("Three runners call many new durable entities: some minutes, with PostgreSQL"))
+).pipe(Command.withDescription("Calls many new durable entities from three runners: some minutes, with PostgreSQL"))
 
 const watching = Command.make(
   "watch",
   { saves: int("saves", "How often the program is saved", { min: 1, max: 100, default: 5 }), json },
   Effect.fn(function*({ json, saves }) {
-    const figures = yield* watch.measure(saves)
-    const line = `${figures.holds ? "✓" : "✗"} ${figures.millis.join(", ")} ms (at most ${figures.targetMillis})`
-    yield* Console.log(json ? JSON.stringify(figures) : line)
+    yield* report(yield* watch.measure(saves), json)
   })
-).pipe(Command.withDescription("How soon entities answer after a save under `node --watch`: about 15 seconds"))
+).pipe(Command.withDescription("Measures how soon entities answer after a save under `node --watch`: about 15 seconds"))
 
 const serving = Command.make(
   "services",
   {
-    only: Flag.Literals("only", ["application", "limiter"]).pipe(
-      Flag.withDescription("Runs only this part"),
-      Flag.optional
-    ),
+    only: oneOrAll("only", "Measure only these parts", ["application", "limiter"]),
     json
   },
   Effect.fn(function*({ json, only }) {
-    const application = Option.contains(only, "limiter") ? undefined : yield* services.measure
-    const limiter = Option.contains(only, "application") ? undefined : yield* limiting.measure
-    const figures = { ...application, limiter, holds: application?.holds !== false && limiter?.holds !== false }
-    if (json) yield* Console.log(JSON.stringify(figures))
+    const application = only.includes("application") ? yield* services.measure : undefined
+    const limiter = only.includes("limiter") ? yield* limiting.measure : undefined
+    const parts = [application, limiter].filter((part) => part !== undefined)
+    const figures = { ...application?.figures, limiter: limiter && { ...limiter.figures, holds: limiter.holds } }
+    yield* report(
+      { tables: parts.flatMap((part) => part.tables), figures, holds: parts.every((part) => part.holds) },
+      json
+    )
   })
 ).pipe(
-  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"),
+  Command.withDescription(
+    "Compares Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"
+  ),
   Command.provide(FetchHttpClient.layer)
 )
 
 const promising = Command.make(
   "promises",
   {
-    only: oneOrAll("only", "Measure only this row", promises.rows),
+    only: oneOrAll("only", "Measure only these rows", promises.rows),
     rounds: int("rounds", "Rounds of broadcasts. Each adapter has one turn in a round", {
       min: 1,
       max: 100,
@@ -140,10 +140,11 @@ const promising = Command.make(
     json
   },
   Effect.fn(function*({ json, ...options }) {
-    const figures = yield* promises.measure(options)
-    if (json) yield* Console.log(JSON.stringify(figures))
+    yield* report(yield* promises.measure(options), json)
   })
-).pipe(Command.withDescription("The package for promises and its socket.io adapter: 2 minutes, with redis-server"))
+).pipe(
+  Command.withDescription("Measures the package for promises and its socket.io adapter: 2 minutes, with redis-server")
+)
 
 const soaking = Command.make(
   "soak",
@@ -156,10 +157,9 @@ const soaking = Command.make(
     json
   },
   Effect.fn(function*({ json, seconds }) {
-    const figures = yield* soak.measure(seconds)
-    if (json) yield* Console.log(JSON.stringify(figures))
+    yield* report(yield* soak.measure(seconds), json)
   })
-).pipe(Command.withDescription("The chat on three processes, under load and through six deploys: 12 minutes"))
+).pipe(Command.withDescription("Runs the chat on three processes, under load and through six deploys: 12 minutes"))
 
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what the add-ons cost on this machine"),

@@ -7,6 +7,8 @@
  */
 import { Array, Effect, Number } from "effect"
 import type { Build } from "../../../lab/src/shared/builds.ts"
+import { alternate, type Check } from "../../../lab/src/shared/checks.ts"
+import { format, max, median, min } from "../../../lab/src/shared/statistics.ts"
 import { startRedis } from "../../../tests/support/servers/redis.ts"
 import type { Report } from "./orders.ts"
 import { type Servers, startServers } from "./servers.ts"
@@ -56,16 +58,11 @@ const runTurn = Effect.fnUntraced(
 
 type Turn = Effect.Success<ReturnType<typeof runTurn>>
 
-const median = (values: ReadonlyArray<number>): number => {
-  const sorted = values.toSorted((a, b) => a - b)
-  return (sorted[Math.floor((sorted.length - 1) / 2)]! + sorted[Math.floor(sorted.length / 2)]!) / 2
-}
-
 /** The speed leaves the warm-up out, but a fault counts there too. */
 const summarize = (warmUp: Turn, turns: ReadonlyArray<Turn>) => ({
-  perSecond: Math.round(median(turns.map((turn) => turn.perSecond))),
+  perSecond: median(turns.map((turn) => turn.perSecond)),
   /** The sum for the three servers, and for the Redis server if there is one. */
-  cpuMicrosPerBroadcast: Number.round(median(turns.map((turn) => turn.cpuMicros)), 1),
+  cpuMicrosPerBroadcast: median(turns.map((turn) => turn.cpuMicros)),
   lost: sumOf([warmUp, ...turns], "lost"),
   misordered: sumOf([warmUp, ...turns], "misordered")
 })
@@ -77,22 +74,29 @@ export const measure = Effect.fnUntraced(function*(build: Build, { millis, round
     gossip: runTurn(yield* startServers(build, "gossip"), Effect.succeed(0), millis)
   }
   const warmUp = yield* Effect.all(run)
-  const turns = { redis: Array.empty<Turn>(), gossip: Array.empty<Turn>() }
-  for (let round = 0; round < rounds; round++) {
-    // Alternate the order, so that a machine that slows down favours neither adapter.
-    const order = round % 2 === 0 ? ["redis", "gossip"] as const : ["gossip", "redis"] as const
-    for (const setup of order) turns[setup].push(yield* run[setup])
-  }
+  const turns = yield* alternate("broadcasts", rounds, run)
 
   const redis = summarize(warmUp.redis, turns.redis)
   const gossip = summarize(warmUp.gossip, turns.gossip)
-  const ratios = Array.zipWith(turns.gossip, turns.redis, (a, b) => Number.round(a.perSecond / b.perSecond, 3))
-  const ratio = Number.round(median(ratios), 3)
-  const lost = gossip.lost + redis.lost
-  const misordered = gossip.misordered + redis.misordered
-  const text = `broadcasts of 100 B: ${gossip.perSecond} per second, Redis ${redis.perSecond}, ` +
-    `${ratio}× (at least ${target}, rounds from ${Math.min(...ratios)} to ${Math.max(...ratios)}), ` +
-    `${gossip.cpuMicrosPerBroadcast} µs of CPU time each, Redis ${redis.cpuMicrosPerBroadcast}, ` +
-    `${lost} lost, ${misordered} misordered`
-  return { text, redis, gossip, ratios, ratio, target, holds: ratio >= target && lost === 0 && misordered === 0 }
+  const ratios = Array.zipWith(turns.gossip, turns.redis, (a, b) => a.perSecond / b.perSecond)
+  const ratio = median(ratios)
+  const checks: ReadonlyArray<Check> = [
+    {
+      title: "broadcasts of 100 B",
+      value: ratio,
+      unit: "× Redis",
+      atLeast: target,
+      note: `rounds from ${format(min(ratios))} to ${format(max(ratios))}`
+    },
+    { title: "their rate", value: gossip.perSecond, unit: "per s", note: `Redis: ${format(redis.perSecond)}` },
+    {
+      title: "CPU time of each",
+      value: gossip.cpuMicrosPerBroadcast,
+      unit: "µs",
+      note: `Redis: ${format(redis.cpuMicrosPerBroadcast)}`
+    },
+    { title: "lost", value: gossip.lost + redis.lost, unit: "broadcasts", atMost: 0 },
+    { title: "misordered", value: gossip.misordered + redis.misordered, unit: "broadcasts", atMost: 0 }
+  ]
+  return { checks, redis, gossip, ratios, ratio, target }
 }, Effect.scoped)

@@ -5,6 +5,7 @@
 import { Effect, Random } from "effect"
 import { io as connectTo } from "socket.io-client"
 import type { Build } from "../../../lab/src/shared/builds.ts"
+import { type Check } from "../../../lab/src/shared/checks.ts"
 import { processes, type Report } from "./orders.ts"
 import { startServers } from "./servers.ts"
 
@@ -51,7 +52,15 @@ export const measure = Effect.fnUntraced(function*(build: Build, kills: number) 
   const results = yield* Effect.replicateEffect(killOne(build), kills)
   const millis = results.map((result) => result.millis)
   const incomplete = results.filter((result) => !result.isComplete).length
-  const text = `fetchSockets and acknowledgements after kill -9: ${millis.join(", ")} ms (at most ${targetMillis}), ` +
-    `${incomplete} with missing answers`
-  return { text, millis, incomplete, targetMillis, holds: Math.max(...millis) <= targetMillis && incomplete === 0 }
+  const checks: ReadonlyArray<Check> = [
+    {
+      title: "slowest answers after kill -9",
+      value: Math.max(...millis),
+      unit: "ms",
+      atMost: targetMillis,
+      note: `all kills: ${millis.join(", ")}`
+    },
+    { title: "with missing answers", value: incomplete, unit: "kills", atMost: 0 }
+  ]
+  return { checks, millis, incomplete, targetMillis }
 })

@@ -1,7 +1,8 @@
 /** `pnpm add-ons bench promises`: measures the built package `@effect-gossip/promises`, and its adapter for socket.io. */
-import { Console, Effect } from "effect"
+import { Effect } from "effect"
 import * as Path from "node:path"
 import * as Builds from "../../../lab/src/shared/builds.ts"
+import { allHold, type Check, checksTable, progress } from "../../../lab/src/shared/checks.ts"
 import { bundleLibrary } from "../scripts/bundle.ts"
 import * as broadcasts from "./broadcasts.ts"
 import * as kill from "./kill.ts"
@@ -26,10 +27,16 @@ export const measure = Effect.fnUntraced(function*(options: Options) {
     memory: memory.measure(build, options.idleSeconds)
   }
   const figures: Record<string, { readonly holds: boolean }> = {}
+  const allChecks: Array<Check> = []
   for (const name of options.only) {
-    const { text, ...row } = yield* all[name]
-    figures[name] = row
-    yield* Console.log(`${row.holds ? "✓" : "✗"} ${text}`)
+    yield* progress(name)
+    const { checks, ...row } = yield* all[name]
+    figures[name] = { ...row, holds: allHold(checks) }
+    allChecks.push(...checks)
   }
-  return { ...figures, holds: Object.values(figures).every(({ holds }) => holds) }
+  return {
+    tables: [checksTable("The package for promises, on three processes", allChecks)],
+    figures,
+    holds: allHold(allChecks)
+  }
 }, Effect.scoped)

@@ -2,9 +2,11 @@
  * The resident memory of an idle process in a cluster of three, with a subscription, a map, a rate limit and a cron job.
  * `idleWithPromises.ts` and `idleWithEffect.ts` are the same application, written in the two ways.
  */
-import { Effect, FileSystem, Number } from "effect"
+import { Effect, FileSystem } from "effect"
 import * as Path from "node:path"
 import type { Build } from "../../../lab/src/shared/builds.ts"
+import { type Check } from "../../../lab/src/shared/checks.ts"
+import { format, mean } from "../../../lab/src/shared/statistics.ts"
 import { startWorker } from "../../../tests/support/processes.ts"
 import type { MemoryReport } from "./memoryReport.ts"
 import { processes } from "./orders.ts"
@@ -21,8 +23,7 @@ const startCluster = Effect.fnUntraced(function*(build: Build, file: string) {
   return { read: Effect.forEach(workers, (ask) => ask({})) }
 })
 
-const meanMb = (reports: ReadonlyArray<MemoryReport>): number =>
-  Number.round(Number.sumAll(reports.map(({ bytes }) => bytes)) / reports.length / 1e6, 1)
+const meanMb = (reports: ReadonlyArray<MemoryReport>): number => mean(reports.map(({ bytes }) => bytes)) / 1e6
 
 /** Both clusters idle at the same time, because they hardly compete for the CPU. */
 export const measure = Effect.fnUntraced(function*(build: Build, idleSeconds: number) {
@@ -31,7 +32,15 @@ export const measure = Effect.fnUntraced(function*(build: Build, idleSeconds: nu
   yield* Effect.sleep(1000 * idleSeconds)
   const effectMb = meanMb(yield* withEffect.read)
   const promisesMb = meanMb(yield* withPromises.read)
-  const ratio = Number.round(promisesMb / effectMb, 3)
-  const text = `memory of an idle process: ${promisesMb} MB, through Effect ${effectMb}, ${ratio}× (at most ${target})`
-  return { text, effectMb, promisesMb, ratio, target, holds: ratio <= target }
+  const ratio = promisesMb / effectMb
+  const checks: ReadonlyArray<Check> = [
+    {
+      title: "memory of an idle process",
+      value: ratio,
+      unit: "× Effect",
+      atMost: target,
+      note: `${format(promisesMb)} against ${format(effectMb)} MB`
+    }
+  ]
+  return { checks, effectMb, promisesMb, ratio, target }
 }, Effect.scoped)

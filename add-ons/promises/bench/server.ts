@@ -4,6 +4,7 @@ import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Server } from "socket.io"
+import { cpuMillis } from "../../../lab/src/shared/usage.ts"
 import type { Order, Report, Setup } from "./orders.ts"
 
 const setup = process.env["SETUP"] as Setup
@@ -102,7 +103,7 @@ for await (const [order] of orders) {
   if (order.emit !== undefined) emit(order.emit)
   if (order.awaitArrived !== undefined) await awaitArrived(order.awaitArrived)
   const answers = order.request ? await request() : undefined
-  const { system, user } = process.cpuUsage()
-  process.send!({ pid: process.pid, port, arrived, misordered, cpuMicros: system + user, answers } satisfies Report)
+  const cpuMicros = 1000 * cpuMillis()
+  process.send!({ pid: process.pid, port, arrived, misordered, cpuMicros, answers } satisfies Report)
 }
 process.exit()

@@ -3,7 +3,6 @@ import { Gossip, Swim } from "@effect-gossip/core"
 import { GossipPersistedCache, GossipPersistence, GossipRateLimiter, GossipReactivity } from "@effect-gossip/services"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
-import * as NodeRedis from "@effect/platform-node/NodeRedis"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Config, Effect, Layer, Schema, Stream } from "effect"
 import { HttpRouter, HttpServerResponse } from "effect/http"
@@ -11,6 +10,8 @@ import { Persistable, PersistedCache, Persistence, RateLimiter } from "effect/pe
 import { Reactivity } from "effect/reactivity"
 import { readFileSync } from "node:fs"
 import { createServer } from "node:http"
+import { cpuMillis } from "../../../lab/src/shared/usage.ts"
+import { layerRedis } from "./settings.ts"
 
 const env = Effect.runSync(Config.all({
   setup: Config.Literals(["memory", "gossip", "redis"], "SETUP"),
@@ -66,7 +67,7 @@ const application = <R>(makeCache: Effect.Effect<PersistedCache.PersistedCache<P
           return (performance.now() - startedAt) / 1000
         })
       ),
-      route("cpu", () => Effect.sync(() => process.cpuUsage().user + process.cpuUsage().system)),
+      route("cpu", () => Effect.sync(() => 1000 * cpuMillis())),
       route("cache", () => cache.get(new Price())),
       route("query", () => Effect.sync(() => live)),
       route("invalidate", () => Effect.as(reactivity.mutation(["price"], cache.invalidate(new Price())), 0))
@@ -80,7 +81,7 @@ const setups: Record<Setup, Layer.Layer<never, Error>> = {
   ),
   redis: application(PersistedCache.make(...cacheArguments)).pipe(
     Layer.provide([Reactivity.layer, RateLimiter.layerStoreRedis(), Persistence.layerRedis]),
-    Layer.provide(NodeRedis.layer({ url: env.redis }))
+    Layer.provide(layerRedis(env.redis))
   ),
   gossip: application(GossipPersistedCache.make(...cacheArguments)).pipe(
     Layer.provide([GossipReactivity.layer, GossipRateLimiter.layerStore, GossipPersistence.layer]),

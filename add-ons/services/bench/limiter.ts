@@ -2,12 +2,15 @@
  * The rate of the limiter, on gossip and with Redis. Each of three processes runs 64 callers in turn, and the median
  * counts. So the figure for the hot key comes from a process that does not own the key.
  */
-import { Console, Effect } from "effect"
+import { Effect } from "effect"
 import * as Path from "node:path"
+import { allHold, alternate, type Check, checksTable } from "../../../lab/src/shared/checks.ts"
+import { format, median } from "../../../lab/src/shared/statistics.ts"
 import { startWorker } from "../../../tests/support/processes.ts"
 import { freePort } from "../../../tests/support/servers/freePort.ts"
 import { startRedis } from "../../../tests/support/servers/redis.ts"
 import type { Order, Report } from "./limiterWorker.ts"
+import { aboutEncryption, clusterKey } from "./settings.ts"
 
 const callers = 64
 
@@ -20,6 +23,7 @@ const startSetup = Effect.fnUntraced(function*(setup: "gossip" | "redis", redisU
         ROLE: "caller",
         SETUP: setup,
         REDIS_URL: redisUrl,
+        GOSSIP_KEYS: clusterKey,
         GOSSIP_NAME: `app-${index}`,
         GOSSIP_PORT: String(port),
         GOSSIP_SEEDS: `127.0.0.1:${seedPort}`
@@ -27,8 +31,22 @@ const startSetup = Effect.fnUntraced(function*(setup: "gossip" | "redis", redisU
   )
 })
 
-const median = (reports: ReadonlyArray<Report>) =>
-  reports.map(({ perSecond }) => perSecond).toSorted((a, b) => a - b)[1]!
+const rateOf = (reports: ReadonlyArray<Report>) => median(reports.map(({ perSecond }) => perSecond))
+
+const checksOf = (
+  title: string,
+  result: { readonly gossip: number; readonly redis: number; readonly miscounted: number },
+  atLeast: number
+): ReadonlyArray<Check> => [
+  {
+    title,
+    value: result.gossip / result.redis,
+    unit: "× Redis",
+    atLeast,
+    note: `${format(result.gossip)} against ${format(result.redis)} calls/s`
+  },
+  { title: `${title}, miscounted`, value: result.miscounted, unit: "calls", atMost: 0 }
+]
 
 export const measure = Effect.gen(function*() {
   const { url } = yield* startRedis
@@ -36,20 +54,23 @@ export const measure = Effect.gen(function*() {
 
   const compare = Effect.fnUntraced(function*(name: string, keys: number) {
     const order = { name, keys, callers, millis: 1500 }
-    const reports = { gossip: [] as Array<Report>, redis: [] as Array<Report> }
-    // the set-ups take turns, so that other work on the machine affects both
-    for (const index of [0, 1, 2]) {
-      for (const setup of ["gossip", "redis"] as const) reports[setup].push(yield* workers[setup][index]!(order))
+    const askNextWorker = (setup: keyof typeof workers) => {
+      const waiting = [...workers[setup]]
+      return Effect.suspend(() => waiting.shift()!(order))
     }
-    const [gossip, redis] = [median(reports.gossip), median(reports.redis)]
-    const isExact = reports.gossip.at(-1)!.counted === reports.gossip.reduce((sum, { checks }) => sum + checks, 0)
-    yield* Console.log(`${name}, ${callers} callers: ${gossip} checks/s on gossip, ${redis} with Redis`)
-    return { gossip, redis, isExact }
+    const reports = yield* alternate(name, workers.gossip.length, {
+      gossip: askNextWorker("gossip"),
+      redis: askNextWorker("redis")
+    })
+    const calls = reports.gossip.reduce((sum, { checks }) => sum + checks, 0)
+    const miscounted = Math.abs(reports.gossip.at(-1)!.counted - calls)
+    return { gossip: rateOf(reports.gossip), redis: rateOf(reports.redis), miscounted, isExact: miscounted === 0 }
   })
 
   yield* compare("warm-up", 100)
   const hotKey = yield* compare("one hot key", 1)
   const manyKeys = yield* compare("10,000 keys", 10_000)
-  const isFast = hotKey.gossip >= hotKey.redis && manyKeys.gossip >= manyKeys.redis / 2
-  return { callers, hotKey, manyKeys, holds: isFast && hotKey.isExact && manyKeys.isExact }
+  const checks = [...checksOf("one hot key", hotKey, 1), ...checksOf("10,000 keys", manyKeys, 0.5)]
+  const tables = [checksTable(`The rate of the limiter with ${callers} callers`, checks, aboutEncryption)]
+  return { tables, figures: { callers, hotKey, manyKeys }, holds: allHold(checks) }
 }).pipe(Effect.scoped)

@@ -2,9 +2,9 @@
 import { Gossip, Readiness, Swim } from "@effect-gossip/core"
 import { GossipRateLimiter } from "@effect-gossip/services"
 import { UdpTransport } from "@effect-gossip/transport-udp"
-import * as NodeRedis from "@effect/platform-node/NodeRedis"
 import { Config, Effect, Layer, ManagedRuntime } from "effect"
 import { RateLimiter } from "effect/persistence"
+import { layerRedis } from "./settings.ts"
 
 export interface Order {
   readonly name: string
@@ -27,7 +27,7 @@ const env = Effect.runSync(Config.all({
 }))
 
 const store: Layer.Layer<RateLimiter.RateLimiterStore, Error> = env.setup === "redis"
-  ? Layer.provide(RateLimiter.layerStoreRedis(), NodeRedis.layer({ url: env.redis }))
+  ? Layer.provide(RateLimiter.layerStoreRedis(), layerRedis(env.redis))
   : Layer.effectDiscard(Readiness.Readiness.use((readiness) => readiness.await)).pipe(
     Layer.provideMerge(GossipRateLimiter.layerStore),
     Layer.provide(Gossip.layerFromEnv()),

@@ -2,22 +2,25 @@
  * `pnpm add-ons bench services`: runs one application as three processes. It does so with Effect's layers, with gossip, and
  * with Redis.
  */
-import { Console, Effect, FileSystem, Option, Schedule } from "effect"
+import { Effect, FileSystem, Option, Schedule } from "effect"
 import { HttpClient } from "effect/http"
 import * as Path from "node:path"
+import { allHold, type Check, checksTable, progress } from "../../../lab/src/shared/checks.ts"
+import { format, mean } from "../../../lab/src/shared/statistics.ts"
+import { type Column, table } from "../../../lab/src/shared/table.ts"
 import { start } from "../../../tests/support/processes.ts"
 import { freePort } from "../../../tests/support/servers/freePort.ts"
 import { startRedis } from "../../../tests/support/servers/redis.ts"
 import type { Setup } from "./app.ts"
+import { aboutEncryption, clusterKey } from "./settings.ts"
 
 const limit = 100
 const requests = 600
 
 const sum = (values: ReadonlyArray<number>): number => values.reduce((total, value) => total + value, 0)
 
-const round = (value: number): number => Number(value.toPrecision(3))
-
 const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Success<typeof startRedis>) {
+  yield* progress(`application: ${setup}`)
   const fs = yield* FileSystem.FileSystem
   const client = HttpClient.filterStatusOk(yield* HttpClient.HttpClient)
   const database = yield* fs.makeTempFileScoped()
@@ -30,6 +33,7 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
         LIMIT: String(limit),
         DATABASE: database,
         REDIS_URL: redis.url,
+        GOSSIP_KEYS: clusterKey,
         GOSSIP_NAME: `app-${index}`,
         GOSSIP_PORT: String(port),
         GOSSIP_SEEDS: `127.0.0.1:${seedPort}`
@@ -56,8 +60,8 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
   // warm up the processes
   yield* latencies
   const cpuBefore = yield* cpuMicros
-  const latencyMs = round(sum(yield* latencies) / 3)
-  const cpuMs = round(((yield* cpuMicros) - cpuBefore) / 3000 / 1000)
+  const latencyMs = mean(yield* latencies)
+  const cpuMs = ((yield* cpuMicros) - cpuBefore) / 3000 / 1000
 
   let price = 0
   /**
@@ -76,51 +80,76 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
       if (Option.isNone(yield* Effect.timeoutOption(current, "2 seconds"))) return null
       longest = Math.max(longest, performance.now() - startedAt)
     }
-    return round(longest)
+    return longest
   })
   const cacheMs = yield* currentAfter("cache")
   const queryMs = yield* currentAfter("query")
 
-  yield* (setup === "redis" ? redis : apps[2]!).signal("SIGKILL")
-  const killedAt = performance.now()
-  const served = yield* total(
-    100,
-    (index) => Effect.orElseSucceed(call(index % 2, "consume", crypto.randomUUID()), () => 0)
-  )
-  const afterKill = { served, slowestMs: round(performance.now() - killedAt) }
+  /** Calls the limiter of the first two processes right after a fault. */
+  const callSurvivors = Effect.gen(function*() {
+    const startedAt = performance.now()
+    const served = yield* total(
+      100,
+      (index) => Effect.orElseSucceed(call(index % 2, "consume", crypto.randomUUID()), () => 0)
+    )
+    return { served, slowestMs: performance.now() - startedAt }
+  })
+  const afterKill = yield* Effect.andThen(apps[2]!.signal("SIGKILL"), callSurvivors)
+  const afterServerKill = setup === "redis" ? yield* Effect.andThen(redis.signal("SIGKILL"), callSurvivors) : undefined
 
-  return { admitted, cacheMs, queryMs, latencyMs, cpuMs, afterKill }
+  return { admitted, cacheMs, queryMs, latencyMs, cpuMs, afterKill, afterServerKill }
 }, Effect.scoped)
+
+type Figures = Effect.Success<ReturnType<typeof measureSetup>>
+
+const rows: ReadonlyArray<readonly [title: string, read: (figures: Figures) => number | null | undefined]> = [
+  [`admitted of ${requests} requests, with a limit of ${limit}`, (figures) => figures.admitted],
+  ["all caches are current after at most, ms", (figures) => figures.cacheMs],
+  ["all live queries are current after at most, ms", (figures) => figures.queryMs],
+  ["mean latency of the limiter, ms", (figures) => figures.latencyMs],
+  ["CPU of all processes per call of the limiter, ms", (figures) => figures.cpuMs],
+  ["one process is killed: served of 100 requests", (figures) => figures.afterKill.served],
+  ["one process is killed: slowest response, ms", (figures) => figures.afterKill.slowestMs],
+  ["the Redis server is killed: served of 100 requests", (figures) => figures.afterServerKill?.served],
+  ["the Redis server is killed: slowest response, ms", (figures) => figures.afterServerKill?.slowestMs]
+]
+
+const columnOf = (name: string, figures: Figures): Column<typeof rows[number]> => ({
+  name,
+  words: ([, read]) => {
+    const value = read(figures)
+    return value === null ? "stale" : format(value ?? NaN)
+  }
+})
 
 export const measure = Effect.gen(function*() {
   const server = yield* startRedis
-  yield* Console.log(
-    "Three processes run the same application. In the end, one process or the Redis server is killed.\n"
-  )
   const memory = yield* measureSetup("memory", server)
   const gossip = yield* measureSetup("gossip", server)
   const redis = yield* measureSetup("redis", server)
 
-  const row = (title: string, cells: ReadonlyArray<number | string | null>) =>
-    Console.log(title.padEnd(52) + cells.map((cell) => String(cell ?? "stale").padStart(9)).join(""))
-  const all = [memory, gossip, redis]
-  yield* row("", ["memory", "gossip", "Redis"])
-  yield* row(`admitted of ${requests} requests, with a limit of ${limit}`, all.map(({ admitted }) => admitted))
-  yield* row("all caches are current after at most, ms", all.map(({ cacheMs }) => cacheMs))
-  yield* row("all live queries are current after at most, ms", all.map(({ queryMs }) => queryMs))
-  yield* row("mean latency of the limiter, ms", all.map(({ latencyMs }) => latencyMs))
-  yield* row("CPU of all processes per call of the limiter, ms", all.map(({ cpuMs }) => cpuMs))
-  yield* row("after the kill: served of 100 requests", all.map(({ afterKill }) => afterKill.served))
-  yield* row("after the kill: slowest response, ms", all.map(({ afterKill }) => afterKill.slowestMs))
-
-  const showsFaults = memory.admitted === 3 * limit && memory.cacheMs === null && memory.queryMs === null
-  const isCurrent = [gossip.cacheMs, gossip.queryMs].every((millis) => millis !== null && millis <= 100)
-  const keepsLimit = gossip.admitted >= limit && gossip.admitted <= 1.05 * limit
+  const comparison = table({
+    title: "Three processes run the same application",
+    rows,
+    columns: [
+      { name: "figure", words: ([title]) => title },
+      columnOf("memory", memory),
+      columnOf("gossip", gossip),
+      columnOf("Redis", redis)
+    ],
+    howToRead: `${aboutEncryption} The Redis server has no replica, and a request gives up after 10 s.`
+  })
+  const faultsInMemory = [memory.admitted === 3 * limit, memory.cacheMs === null, memory.queryMs === null]
+  const checks: ReadonlyArray<Check> = [
+    { title: "admitted", value: gossip.admitted, unit: "requests", atLeast: limit, atMost: 1.05 * limit },
+    { title: "caches are current after", value: gossip.cacheMs ?? NaN, unit: "ms", atMost: 100 },
+    { title: "live queries are current after", value: gossip.queryMs ?? NaN, unit: "ms", atMost: 100 },
+    { title: "served after the kill", value: gossip.afterKill.served, unit: "requests", atLeast: 100 },
+    { title: "wrong with memory alone", value: faultsInMemory.filter(Boolean).length, unit: "services", atLeast: 3 }
+  ]
   return {
-    limit,
-    memory,
-    gossip,
-    redis,
-    holds: showsFaults && isCurrent && keepsLimit && gossip.afterKill.served === 100
+    tables: [comparison, checksTable("The targets on gossip", checks)],
+    figures: { limit, memory, gossip, redis },
+    holds: allHold(checks)
   }
 }).pipe(Effect.scoped)

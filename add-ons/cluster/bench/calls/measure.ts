@@ -4,9 +4,12 @@
  * Each set-up has a server process and a client process. The set-ups take short turns, so that other load on the machine
  * affects all of them. Each figure is the median of the turns.
  */
-import { Console, Effect, FileSystem, Record } from "effect"
+import { Effect, FileSystem, Record } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
+import { allHold, alternate, type Check, checksTable } from "../../../../lab/src/shared/checks.ts"
+import { format, geometricMean, median } from "../../../../lab/src/shared/statistics.ts"
+import { type Column, count, table } from "../../../../lab/src/shared/table.ts"
 import { startWorker } from "../../../../tests/support/processes.ts"
 import { makeAuthority } from "../../../../tests/support/servers/certificates.ts"
 import { freePort } from "../../../../tests/support/servers/freePort.ts"
@@ -62,53 +65,61 @@ const bySetup = <A>(make: (setup: Setup) => A) => ({
   tls: make("tls")
 })
 
-const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b) => a - b)[values.length >> 1]!
-
-const round = (value: number): number => Number(value.toPrecision(4))
-
 /** Returns the geometric means of a figure, relative to Effect's sockets. */
 const relative = (results: ReadonlyArray<Record<Setup, Figures>>, figure: keyof Figures) =>
-  Record.map(targets, (_, setup) => {
-    const product = results.reduce((product, result) => product * result[setup][figure] / result.sockets[figure], 1)
-    return round(product ** (1 / results.length))
-  })
+  Record.map(
+    targets,
+    (_, setup) => geometricMean(results.map((result) => result[setup][figure] / result.sockets[figure]))
+  )
 
-const printRow = (title: string, cells: ReadonlyArray<string>) =>
-  Console.log(title.padEnd(26) + cells.map((cell) => cell.padStart(9)).join(""))
+type Result = Case & Record<Setup, Figures>
 
-const ratioCells = (ratios: typeof targets) => Object.values(ratios).map((ratio) => `${ratio.toFixed(2)}×`)
+const titleOf = ({ callers, kind, payload }: Case) => `${kind}, ${payload}, ${count(callers, "caller")}`
 
-const figures = ["callsPerSecond", "cpuPerCall"] as const
+const columnsOf = (figure: keyof Figures, unit: string): ReadonlyArray<Column<Result>> => [
+  { name: "sockets", unit, figure: (result) => format(result.sockets[figure]) },
+  ...Record.keys(targets).map((setup): Column<Result> => ({
+    name: setup,
+    unit: "×",
+    figure: (result) => relative([result], figure)[setup].toFixed(2)
+  }))
+]
 
 export const measure = Effect.fnUntraced(function*({ cases, millis, turns }: Options) {
   const takeTurn = yield* Effect.all(bySetup(startSetup), { concurrency: "unbounded" })
-  yield* printRow("", ["calls per second".padStart(36), "CPU per call (µs)".padStart(36)])
-  yield* printRow("", [...setups, ...setups])
-
-  const results: Array<Case & Record<Setup, Figures>> = []
+  const results: Array<Result> = []
   for (const which of cases) {
     // the first calls open connections and start entities, and the next ones warm up the compiler
     for (const setup of setups) yield* Effect.andThen(takeTurn[setup](which, 0), takeTurn[setup](which, 2 * millis))
-    const samples = bySetup((): Array<Figures> => [])
-    for (let turn = 0; turn < turns; turn++) {
-      for (const setup of turn % 2 === 0 ? setups : setups.toReversed()) {
-        samples[setup].push(yield* takeTurn[setup](which, millis))
-      }
-    }
+    const samples = yield* alternate(titleOf(which), turns, bySetup((setup) => takeTurn[setup](which, millis)))
     const result = bySetup((setup) => ({
-      callsPerSecond: round(median(samples[setup].map(({ callsPerSecond }) => callsPerSecond))),
-      cpuPerCall: round(median(samples[setup].map(({ cpuPerCall }) => cpuPerCall)))
+      callsPerSecond: median(samples[setup].map(({ callsPerSecond }) => callsPerSecond)),
+      cpuPerCall: median(samples[setup].map(({ cpuPerCall }) => cpuPerCall))
     }))
     results.push({ ...which, ...result })
-    yield* printRow(
-      `${which.kind.padEnd(7)}${which.payload.padEnd(7)}${which.callers} ${which.callers === 1 ? "caller" : "callers"}`,
-      figures.flatMap((figure) => [result.sockets[figure].toFixed(0), ...ratioCells(relative([result], figure))])
-    )
   }
 
   const [rate, cpu] = [relative(results, "callsPerSecond"), relative(results, "cpuPerCall")]
-  const holds = rate.plain >= targets.plain && rate.sealed >= targets.sealed && rate.tls >= targets.tls
-  yield* printRow("geometric mean", ["", ...ratioCells(rate), "", ...ratioCells(cpu)])
-  yield* printRow(`${holds ? "✓" : "✗"} target: at least`, ["", ...ratioCells(targets)])
-  return { cases: results, ...rate, cpu, targets, holds }
+  const byCase = table({
+    title: "Calls between two processes",
+    rows: results,
+    columns: [
+      { name: "case", words: titleOf },
+      ...columnsOf("callsPerSecond", "calls/s"),
+      ...columnsOf("cpuPerCall", "µs of CPU")
+    ],
+    howToRead: "Each factor compares a set-up on gossip with the figure for Effect's sockets on its left."
+  })
+  const checks = Record.keys(targets).map((setup): Check => ({
+    title: setup,
+    value: rate[setup],
+    unit: "× the rate of sockets",
+    atLeast: targets[setup],
+    note: `${format(cpu[setup])} × their CPU time`
+  }))
+  return {
+    tables: [byCase, checksTable("The geometric means of all cases", checks)],
+    figures: { cases: results, ...rate, cpu, targets },
+    holds: allHold(checks)
+  }
 }, Effect.scoped)

@@ -26,6 +26,7 @@ import { Socket } from "effect/socket"
 import * as Assert from "node:assert"
 import { randomFillSync } from "node:crypto"
 import { on, setMaxListeners } from "node:events"
+import { cpuMillis } from "../../../../lab/src/shared/usage.ts"
 import { type Order, type Report, setups } from "./cases.ts"
 
 // Effect's own sockets add listeners for each of the 64 waiting writers, and Node warns above 10
@@ -185,12 +186,12 @@ const makeCalls = Effect.fnUntraced(function*({ callers, kind, millis, payload }
 
 const noCalls = Effect.succeed({ calls: 0, seconds: 0 })
 const orders = on(process, "message", { close: ["disconnect"] }) as AsyncIterable<[Order]>
-let cpuBefore = process.cpuUsage()
+let cpuBefore = cpuMillis()
 
 const report = (result: Omit<Report, "cpuMicros">): void => {
-  const { system, user } = process.cpuUsage(cpuBefore)
-  cpuBefore = process.cpuUsage()
-  process.send!({ ...result, cpuMicros: user + system } satisfies Report)
+  const cpuMicros = 1000 * (cpuMillis() - cpuBefore)
+  cpuBefore = cpuMillis()
+  process.send!({ ...result, cpuMicros } satisfies Report)
 }
 
 /** Answers each order of the parent process with a report. */

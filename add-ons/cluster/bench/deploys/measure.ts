@@ -7,10 +7,12 @@
 import { Console, Effect, Option, Random, Record } from "effect"
 import * as Path from "node:path"
 import * as Builds from "../../../../lab/src/shared/builds.ts"
+import { mark, progress, verdict } from "../../../../lab/src/shared/checks.ts"
+import { table } from "../../../../lab/src/shared/table.ts"
 import * as Postgres from "../../../tests/servers/postgres.ts"
 import * as Cluster from "./cluster.ts"
 import { type Figures, type Name, type Row, rows, seconds } from "./rows.ts"
-import { hasStreams, type Setup } from "./setups.ts"
+import { blockTime, hasStreams, type Setup } from "./setups.ts"
 
 /** How much longer than with plain Effect Cluster an entity may stall with `storage: "sql"`, in seconds. */
 const allowance = 1
@@ -31,7 +33,7 @@ const runEvent = Effect.fnUntraced(function*(row: Row, cluster: Cluster.Cluster)
 
 const exceeded = (figures: Figures, bounds: Figures) =>
   Record.toEntries(bounds as Required<Figures>).flatMap(([name, bound]) =>
-    (figures[name] ?? Infinity) <= bound ? [] : [`${name} is ${figures[name]}, expected at most ${bound}`]
+    verdict(figures[name] ?? NaN, { atMost: bound }) ? [] : [`${name} is ${figures[name]}, expected at most ${bound}`]
   )
 
 const measureOne = Effect.fnUntraced(function*(main: string, row: Row, setup: Setup, postgres: Postgres.Server) {
@@ -45,6 +47,35 @@ const measureOne = Effect.fnUntraced(function*(main: string, row: Row, setup: Se
   return { figures, misses }
 }, Effect.scoped)
 
+/** A line of the printed table. */
+interface Line {
+  readonly name: Name
+  readonly setup: Setup
+  readonly holds: boolean
+  readonly text: string
+}
+
+const tableOf = (lines: ReadonlyArray<Line>) => table({
+  title: "Entities during deploys and faults",
+  rows: lines,
+  section: (line) => line.name,
+  columns: [
+    { name: "", words: (line) => mark(line.holds) },
+    { name: "set-up", words: (line) => line.setup },
+    { name: "figures", words: (line) => line.text }
+  ],
+  howToRead:
+    `The set-ups get different faults in blocked-loop: a runner blocks for ${seconds(blockTime("leases"))} s ` +
+    `with leases, and for ${seconds(blockTime("sql"))} s otherwise. Only the set-ups with gossip have open streams.`
+})
+
+const tableOfMisses = (misses: ReadonlyArray<string>) => table({
+  title: "Missed targets",
+  rows: misses,
+  columns: [{ name: "problem", words: (miss) => miss }],
+  howToRead: "Use --only and --setup to repeat one measurement."
+})
+
 /** Measures each of the rows with each of the set-ups that it applies to. */
 export const measure = Effect.fnUntraced(function*(names: ReadonlyArray<Name>, setups: ReadonlyArray<Setup>) {
   // a runner that loads TypeScript takes the processors from the other runners for several seconds
@@ -52,14 +83,16 @@ export const measure = Effect.fnUntraced(function*(names: ReadonlyArray<Name>, s
   const postgres = yield* Postgres.start
   const results: { [name in Name]?: { [setup in Setup]?: Figures } } = {}
   const misses: Array<string> = []
+  const lines: Array<Line> = []
   for (const name of names) {
     const row: Row = rows[name]
     for (const setup of setups.filter((setup) => setup in row.bounds)) {
+      yield* progress(`${name}: ${setup}`)
       const { figures, misses: missed } = yield* measureOne(main, row, setup, postgres)
       results[name] = { ...results[name], [setup]: figures }
       misses.push(...missed.map((miss) => `${name}, ${setup}: ${miss}`))
       const text = Object.entries(figures).map((figure) => figure.join(" ")).join(", ")
-      yield* Console.log(`${missed.length === 0 ? "✓" : "✗"} ${name.padEnd(15)} ${setup.padEnd(7)} ${text}`)
+      lines.push({ name, setup, holds: missed.length === 0, text })
     }
     const { plain, sql } = results[name] ?? {}
     if ((sql?.stallSeconds ?? 0) > (plain?.stallSeconds ?? Infinity) + allowance) {
@@ -67,6 +100,7 @@ export const measure = Effect.fnUntraced(function*(names: ReadonlyArray<Name>, s
     }
   }
   if (Object.keys(results).length === 0) misses.push("this row does not apply to this set-up")
-  for (const miss of misses) yield* Console.log(`✗ ${miss}`)
-  return { rows: results, misses, holds: misses.length === 0 }
+  const holds = misses.length === 0
+  const tables = holds ? [tableOf(lines)] : [tableOf(lines), tableOfMisses(misses)]
+  return { tables, figures: { rows: results, misses }, holds }
 }, Effect.scoped)

@@ -55,3 +55,12 @@ const layerByHand = ByHand.toLayer(Effect.orDie(Effect.gen(function*() {
 })))
 
 export const layer = Layer.merge(layerCounters, layerByHand)
+
+export const day = 86_400_000
+
+/** Stores the entity `template`, with a timer in 30 days. Returns the time of the timer. */
+export const storeTemplate = Effect.gen(function*() {
+  const time = Date.now() + 30 * day
+  yield* (yield* Counter.client)("template").WakeAt({ time })
+  return time
+})

@@ -1,5 +1,6 @@
 /** `pnpm add-ons bench durable`: measures durable entities in real processes. Each part has new processes and an empty database. */
-import { Console, Effect } from "effect"
+import { Effect } from "effect"
+import { allHold, checksTable, progress } from "../../../../lab/src/shared/checks.ts"
 import * as Databases from "./databases.ts"
 import * as followers from "./followers.ts"
 import * as stored from "./stored.ts"
@@ -14,7 +15,6 @@ export interface Options extends updates.Options {
 }
 
 const measureDatabase = Effect.fnUntraced(function*(kind: Databases.Kind, options: Options) {
-  yield* Console.log(kind)
   const create = yield* Databases.open(kind)
   const all = {
     updates: updates.measure(create, options),
@@ -22,14 +22,24 @@ const measureDatabase = Effect.fnUntraced(function*(kind: Databases.Kind, option
     timers: timers.measure(create),
     followers: followers.measure(create)
   }
-  const results: Record<string, { readonly holds: boolean }> = {}
-  for (const part of options.parts) results[part] = yield* all[part]
-  return results
+  return yield* Effect.forEach(
+    options.parts,
+    Effect.fnUntraced(function*(part) {
+      const title = `${kind}: ${part}`
+      yield* progress(title)
+      const { checks, ...figures } = yield* all[part]
+      return { kind, part, table: checksTable(title, checks), figures: { ...figures, holds: allHold(checks) } }
+    })
+  )
 }, Effect.scoped)
 
 export const measure = Effect.fnUntraced(function*(options: Options) {
-  const results: { [kind in Databases.Kind]?: Effect.Success<ReturnType<typeof measureDatabase>> } = {}
-  for (const kind of options.databases) results[kind] = yield* measureDatabase(kind, options)
-  const holds = Object.values(results).flatMap((parts) => Object.values(parts)).every(({ holds }) => holds)
-  return { ...results, holds }
+  const results = (yield* Effect.forEach(options.databases, (kind) => measureDatabase(kind, options))).flat()
+  const byDatabase: { [kind in Databases.Kind]?: object } = {}
+  for (const { figures, kind, part } of results) byDatabase[kind] = { ...byDatabase[kind], [part]: figures }
+  return {
+    tables: results.map(({ table }) => table),
+    figures: byDatabase,
+    holds: results.every(({ figures }) => figures.holds)
+  }
 })

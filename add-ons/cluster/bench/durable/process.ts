@@ -1,12 +1,33 @@
 /** A runner of `pnpm add-ons bench durable`. All options have their defaults. */
 import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
-import { Effect, Layer, ManagedRuntime, References, Scope } from "effect"
+import { Array, Effect, Layer, ManagedRuntime, References, Scope } from "effect"
+import { ShardId, Sharding, ShardingConfig } from "effect/cluster"
 import * as Databases from "./databases.ts"
 import * as Entities from "./entities.ts"
-import { orders } from "./orders.ts"
+import * as followers from "./followers.ts"
+import * as manyIds from "./manyIds.ts"
 import * as Polls from "./polls.ts"
 import type { Order } from "./runner.ts"
+import * as stored from "./stored.ts"
+import * as timers from "./timers.ts"
+import * as updates from "./updates.ts"
+
+const shards = Array.makeBy(ShardingConfig.defaults.shardsPerGroup, (index) => ShardId.make("default", index + 1))
+
+const countShards = () => Sharding.Sharding.useSync(({ hasShardId }) => shards.filter(hasShardId).length)
+
+/** The work that this process does for its parent. Arguments and results are JSON. */
+const orders = {
+  countShards,
+  ...updates.orders,
+  ...stored.orders,
+  ...timers.orders,
+  ...followers.makeOrders(),
+  ...manyIds.makeOrders()
+}
+
+export type Orders = typeof orders
 
 const App = Entities.layer.pipe(
   Layer.provideMerge(Layer.provide(Polls.layer, EntityStore.layerSql)),

@@ -3,9 +3,7 @@ import { Effect, FileSystem, Number, Schedule } from "effect"
 import { ShardingConfig } from "effect/cluster"
 import * as Path from "node:path"
 import { startWorker } from "../../../../tests/support/processes.ts"
-import type { orders } from "./orders.ts"
-
-type Orders = typeof orders
+import type { Orders } from "./process.ts"
 
 export interface Order {
   readonly name?: keyof Orders

@@ -1,8 +1,12 @@
 /** Compares two idle runners: one with a thousand stored entities, and one with a million. */
-import { Effect, Record } from "effect"
+import { Effect } from "effect"
 import { SqlClient } from "effect/sql"
+import { alternate, type Check } from "../../../../lab/src/shared/checks.ts"
+import { format, median } from "../../../../lab/src/shared/statistics.ts"
+import { cpuMillis } from "../../../../lab/src/shared/usage.ts"
 import * as Databases from "./databases.ts"
-import { percentile, report, round } from "./figures.ts"
+import { storeTemplate } from "./entities.ts"
+import { Polls } from "./polls.ts"
 import { startRunner } from "./runner.ts"
 
 /** Upper bounds for the million, relative to the thousand. A poll that scans the table is hundreds of times slower. */
@@ -39,14 +43,54 @@ const together = { concurrency: "unbounded" } as const
 export const measure = Effect.fnUntraced(function*(create: Databases.Create) {
   const databases = yield* Effect.all([prepare(create, 1000), prepare(create, 1_000_000)], together)
   const runners = yield* Effect.forEach(databases, startRunner, together)
-  const idle = yield* Effect.forEach(runners, (ask) => ask("idle", idleSeconds), together)
-  const rounds = yield* Effect.replicateEffect(Effect.forEach(runners, (ask) => ask("poll", 20)), 15)
+  const usage = yield* Effect.forEach(runners, (ask) => ask("idle", idleSeconds), together)
+  const polls = yield* alternate("polls", 15, { thousand: runners[0]!("poll", 20), million: runners[1]!("poll", 20) })
 
-  const figuresOf = (index: number) =>
-    Record.map({ ...idle[index]!, pollMillis: percentile(rounds.map((times) => times[index]!), 0.5) }, round)
-  const [thousand, million] = [figuresOf(0), figuresOf(1)]
-  const holds = Record.toEntries(targets).every(([name, target]) => million[name] / thousand[name] <= target)
-  const text = Record.keys(million).map((name) => `${name} ${million[name]} against ${thousand[name]}`).join(", ")
-  yield* report(holds, `a million entities against a thousand: ${text}`)
-  return { thousand, million, targets, holds }
+  const thousand = { ...usage[0]!, pollMillis: median(polls.thousand) }
+  const million = { ...usage[1]!, pollMillis: median(polls.million) }
+  const compare = (title: string, name: keyof typeof million, unit: string, maxRatio?: number): Check => ({
+    title: `${title} with a million entities`,
+    value: million[name],
+    unit,
+    atMost: maxRatio === undefined ? undefined : maxRatio * thousand[name],
+    note: `${format(thousand[name])} with a thousand`
+  })
+  const checks = [
+    compare("heap", "heapMb", "MB", targets.heapMb),
+    compare("memory", "rssMb", "MB"),
+    compare("CPU", "cpuPercent", "%"),
+    compare("polls", "pollsPerSecond", "per s"),
+    compare("one poll", "pollMillis", "ms", targets.pollMillis)
+  ]
+  return { checks, thousand, million, targets }
 }, Effect.scoped)
+
+// -----------------------------------------------------------------------------
+// the work of a runner, which runs in its own process
+// -----------------------------------------------------------------------------
+
+/** Waits without calls. Returns the use of the CPU and of the store in this time, and the live heap after it. */
+const idle = Effect.fnUntraced(function*(seconds: number) {
+  const polls = yield* Polls
+  const [cpu, count] = [cpuMillis(), polls.count()]
+  yield* Effect.sleep(1000 * seconds)
+  const cpuPercent = (cpuMillis() - cpu) / 10 / seconds
+  // the second collection waits for freed buffers
+  globalThis.gc!()
+  globalThis.gc!()
+  const { arrayBuffers, heapUsed, rss } = process.memoryUsage()
+  const heapMb = (heapUsed + arrayBuffers) / 1e6
+  return { cpuPercent, pollsPerSecond: (polls.count() - count) / seconds, heapMb, rssMb: rss / 1e6 }
+})
+
+/** Repeats the runner's own polls. Returns their median time, in milliseconds. */
+const poll = Effect.fnUntraced(function*(times: number) {
+  const { repeat } = yield* Polls
+  const timed = Effect.suspend(() => {
+    const start = performance.now()
+    return Effect.map(repeat, () => performance.now() - start)
+  })
+  return median(yield* Effect.replicateEffect(timed, times))
+})
+
+export const orders = { storeTemplate: () => storeTemplate, idle, poll }

@@ -2,6 +2,7 @@
 import { Effect, FileSystem, Stream } from "effect"
 import { ChildProcess } from "effect/process"
 import * as Path from "node:path"
+import { allHold, type Check, checksTable } from "../../../../lab/src/shared/checks.ts"
 
 const targetMillis = 1000
 
@@ -24,5 +25,13 @@ export const measure = Effect.fnUntraced(function*(saves: number, env: Record<st
     Stream.take(saves),
     Stream.runCollect
   )
-  return { millis, targetMillis, holds: millis.length === saves && Math.max(...millis) <= targetMillis }
+  const checks: ReadonlyArray<Check> = [
+    { title: "slowest answer", value: Math.max(...millis), unit: "ms", atMost: targetMillis, note: millis.join(", ") },
+    { title: "answered", value: millis.length, unit: "saves", atLeast: saves }
+  ]
+  return {
+    tables: [checksTable("Entities after a save", checks)],
+    figures: { millis, targetMillis },
+    holds: allHold(checks)
+  }
 }, Effect.scoped)

@@ -2,9 +2,10 @@
  * `pnpm add-ons bench soak`: runs the built chat on three processes under load. One process lasts, and the two others are replaced in
  * each of six periods, with new names and empty directories.
  */
-import { Array as Arr, Console, Effect, FileSystem, Number as Num, Schedule } from "effect"
+import { Array as Arr, Effect, FileSystem, Number as Num, Schedule } from "effect"
 import * as Path from "node:path"
 import * as Builds from "../../../../lab/src/shared/builds.ts"
+import { allHold, type Check, checksTable, progress } from "../../../../lab/src/shared/checks.ts"
 import { type Child, start } from "./child.ts"
 import type { Load, Sample, Work } from "./orders.ts"
 
@@ -24,8 +25,6 @@ const loadOf = (slot: number, generation: number): Load => ({
   visits: 1,
   rooms: Arr.makeBy(200, (index) => `room-${slot}-${generation % 2}-${index}`)
 })
-
-const round = (value: number): number => Number(value.toPrecision(4))
 
 /** Repeats a count of missing things for up to 5 s, until it is 0. */
 const settled = <E>(missing: Effect.Effect<number, E>) =>
@@ -77,15 +76,15 @@ const startCluster = Effect.gen(function*() {
     const lostVisits = yield* settled(Effect.map(lasting.ask("view"), ({ visits }) => total("visits") - visits))
     for (const { stop } of children.toReversed()) stalls.push(yield* stop)
     return {
-      seconds: round(seconds),
+      seconds,
       replacements: done.length,
-      messagesPerSecond: round(total("messages") / seconds),
-      writesPerSecond: round(total("writes") / seconds),
+      messagesPerSecond: total("messages") / seconds,
+      writesPerSecond: total("writes") / seconds,
       lostMessages,
       lostLines,
       lostWrites,
       lostVisits,
-      longestStallMillis: round(Math.max(...stalls))
+      longestStallMillis: Math.max(...stalls)
     }
   })
 
@@ -95,7 +94,7 @@ const startCluster = Effect.gen(function*() {
 /** Compares the last period with the fourth. In a full run, the fourth period is minutes seven and eight. */
 const growthOf = (samples: ReadonlyArray<Sample>, figure: keyof Sample): number => {
   const sums = Arr.chunksOf(samples.map((sample) => sample[figure]), samplesPerPeriod).map(Num.sumAll)
-  return round(sums.at(-1)! / sums[3]!)
+  return sums.at(-1)! / sums[3]!
 }
 
 export const measure = Effect.fnUntraced(function*(seconds: number) {
@@ -114,8 +113,8 @@ export const measure = Effect.fnUntraced(function*(seconds: number) {
     yield* sleepUntil(number / samplesPerPeriod)
     const { cpu, heap } = yield* lasting.ask("sample")
     const time = ((performance.now() - startedAt) / 1000).toFixed(0)
-    yield* Console.log(`${time.padStart(5)} s   CPU ${(cpu * 100).toFixed(1)}%   live heap ${heap.toFixed(1)} MB`)
-    return { cpu: round(cpu), heap: round(heap) }
+    yield* progress(`${time.padStart(5)} s   CPU ${(cpu * 100).toFixed(1)}%   live heap ${heap.toFixed(1)} MB`)
+    return { cpu, heap }
   })
   const [samples] = yield* Effect.all([
     Effect.forEach(Arr.range(1, periods * samplesPerPeriod), takeSample),
@@ -123,17 +122,21 @@ export const measure = Effect.fnUntraced(function*(seconds: number) {
   ], { concurrency: "unbounded" })
 
   const figures = { ...yield* finish, cpuGrowth: growthOf(samples, "cpu"), heapGrowth: growthOf(samples, "heap") }
-  const checks = [
-    ["messagesPerSecond", figures.messagesPerSecond >= targets.messagesPerSecond],
-    ["writesPerSecond", figures.writesPerSecond >= targets.writesPerSecond],
-    ["lostMessages", figures.lostMessages === 0],
-    ["lostLines", figures.lostLines === 0],
-    ["lostWrites", figures.lostWrites === 0],
-    ["lostVisits", figures.lostVisits === 0],
-    ["longestStallMillis", figures.longestStallMillis < targets.longestStallMillis],
-    ["cpuGrowth", figures.cpuGrowth <= targets.growth],
-    ["heapGrowth", figures.heapGrowth <= targets.growth]
-  ] as const
-  for (const [name, isMet] of checks) yield* Console.log(`${isMet ? "✓" : "✗"} ${name.padEnd(20)} ${figures[name]}`)
-  return { ...figures, samples, targets, holds: checks.every(([, isMet]) => isMet) }
+  // a negative loss means that something has arrived twice
+  const checks: ReadonlyArray<Check> = [
+    { title: "messages", value: figures.messagesPerSecond, unit: "per s", atLeast: targets.messagesPerSecond },
+    { title: "writes", value: figures.writesPerSecond, unit: "per s", atLeast: targets.writesPerSecond },
+    { title: "lost", value: figures.lostMessages, unit: "messages", atLeast: 0, atMost: 0 },
+    { title: "lost", value: figures.lostLines, unit: "lines", atLeast: 0, atMost: 0 },
+    { title: "lost", value: figures.lostWrites, unit: "writes", atLeast: 0, atMost: 0 },
+    { title: "lost", value: figures.lostVisits, unit: "visits", atLeast: 0, atMost: 0 },
+    { title: "longest stall", value: figures.longestStallMillis, unit: "ms", atMost: targets.longestStallMillis },
+    { title: "growth of the CPU time", value: figures.cpuGrowth, unit: "×", atMost: targets.growth },
+    { title: "growth of the heap", value: figures.heapGrowth, unit: "×", atMost: targets.growth }
+  ]
+  return {
+    tables: [checksTable("The chat under load", checks)],
+    figures: { ...figures, samples, targets },
+    holds: allHold(checks)
+  }
 }, Effect.scoped)

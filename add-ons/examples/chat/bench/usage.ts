@@ -1,10 +1,11 @@
 /** Measures the CPU time, the live heap and the stalls of this process. Needs `--expose-gc`. */
+import { cpuMillis } from "../../../../lab/src/shared/usage.ts"
 import type { Sample } from "./orders.ts"
 
 export const watchUsage = () => {
   let tickedAt = performance.now()
   let sampledAt = tickedAt
-  let used = process.cpuUsage()
+  let used = cpuMillis()
   let longest = 0
 
   const tick = () => {
@@ -16,13 +17,12 @@ export const watchUsage = () => {
 
   const sample = (): Sample => {
     tick()
-    const { system, user } = process.cpuUsage(used)
-    const cpu = (system + user) / 1000 / (tickedAt - sampledAt)
+    const cpu = (cpuMillis() - used) / (tickedAt - sampledAt)
     // the forced collection counts neither as a stall nor as CPU time. The second one waits for freed buffers.
     globalThis.gc!()
     globalThis.gc!()
     const { arrayBuffers, heapUsed } = process.memoryUsage()
-    used = process.cpuUsage()
+    used = cpuMillis()
     sampledAt = performance.now()
     tickedAt = sampledAt
     return { cpu, heap: (heapUsed + arrayBuffers) / 1e6 }
