@@ -39,7 +39,7 @@ const calling = Command.make(
     yield* report(yield* calls.measure({ cases, millis, turns }), json)
   })
 ).pipe(
-  Command.withDescription("Compares RPCs and entity calls between two processes with Effect's sockets: about 4 minutes")
+  Command.withDescription("Compare RPCs and entity calls between two processes with Effect's sockets: about 4 minutes")
 )
 
 const deploying = Command.make(
@@ -57,7 +57,7 @@ const deploying = Command.make(
     yield* report(yield* deploys.measure(rows, setups), json)
   })
 ).pipe(
-  Command.withDescription("Measures how long entities stall in deploys and faults: about 15 minutes, with PostgreSQL")
+  Command.withDescription("Measure how long entities stall in deploys and faults: about 15 minutes, with PostgreSQL")
 )
 
 const persisting = Command.make(
@@ -74,7 +74,7 @@ const persisting = Command.make(
   })
 ).pipe(
   Command.withDescription(
-    "Measures durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
+    "Measure durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
   )
 )
 
@@ -88,7 +88,7 @@ const importing = Command.make(
   Effect.fn(function*({ json, ...options }) {
     yield* report(yield* manyIds.measure(options), json)
   })
-).pipe(Command.withDescription("Calls many new durable entities from three runners: some minutes, with PostgreSQL"))
+).pipe(Command.withDescription("Call many new durable entities from three runners: some minutes, with PostgreSQL"))
 
 const watching = Command.make(
   "watch",
@@ -96,7 +96,7 @@ const watching = Command.make(
   Effect.fn(function*({ json, saves }) {
     yield* report(yield* watch.measure(saves), json)
   })
-).pipe(Command.withDescription("Measures how soon entities answer after a save under `node --watch`: about 15 seconds"))
+).pipe(Command.withDescription("Measure how soon entities answer after a save under `node --watch`: about 15 seconds"))
 
 const serving = Command.make(
   "services",
@@ -116,7 +116,7 @@ const serving = Command.make(
   })
 ).pipe(
   Command.withDescription(
-    "Compares Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"
+    "Compare Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"
   ),
   Command.provide(FetchHttpClient.layer)
 )
@@ -143,7 +143,7 @@ const promising = Command.make(
     yield* report(yield* promises.measure(options), json)
   })
 ).pipe(
-  Command.withDescription("Measures the package for promises and its socket.io adapter: 2 minutes, with redis-server")
+  Command.withDescription("Measure the package for promises and its socket.io adapter: 2 minutes, with redis-server")
 )
 
 const soaking = Command.make(
@@ -159,10 +159,10 @@ const soaking = Command.make(
   Effect.fn(function*({ json, seconds }) {
     yield* report(yield* soak.measure(seconds), json)
   })
-).pipe(Command.withDescription("Runs the chat on three processes, under load and through six deploys: 12 minutes"))
+).pipe(Command.withDescription("Run the chat on three processes, under load and through six deploys: 12 minutes"))
 
 const bench = Command.make("bench").pipe(
-  Command.withDescription("Measures what the add-ons cost on this machine"),
+  Command.withDescription("Measure what the add-ons cost on this machine"),
   Command.withSubcommands([
     costsCommand(idle, "about 4 minutes"),
     calling,

@@ -8,7 +8,7 @@ import * as Reconcile from "./reconcile/commands.ts"
 
 export const command = Command.make("lab").pipe(
   Command.withDescription(
-    `Runs the production code in simulated experiments. The same seed gives the same result.
+    `Run the production code in simulated experiments. The same seed gives the same result.
 
   Membership   trace, detection, loss, lifeguard, load: see docs/concepts.md and docs/growth.md
   Replication  reconcile, growth: see docs/growth.md

@@ -33,7 +33,7 @@ const command = Command.make(
     if (!figures.holds) return yield* new TargetMissed()
   })
 ).pipe(
-  Command.withDescription(`Runs each attack against a new cluster in three settings: see docs/reference/security.md.
+  Command.withDescription(`Run each attack against a new cluster in three settings: see docs/reference/security.md.
 
     defences off  no keys, and no other defence. Each attack must succeed
     no keys       the default configuration
@@ -42,7 +42,7 @@ const command = Command.make(
   If a result is unexpected, the exit status is 1, and "holds" in the JSON is false.
 
   All attacks run in the simulator.`),
-  Command.withShortDescription("Runs attacks against a cluster, with and without its defences"),
+  Command.withShortDescription("Run attacks against a cluster, with and without its defences"),
   Command.withExamples([
     { command: "lab attack --only takeover", description: "One attack" },
     { command: "lab attack --json", description: "All attacks, for a script" }

@@ -34,7 +34,7 @@ import { combine } from "../../../packages/core/src/broadcast/internal/strategie
 import * as MedianCounter from "../epidemics/medianCounter.ts"
 import * as Piggyback from "../epidemics/piggyback.ts"
 import { allHold, type Check, checksTable, report } from "../shared/checks.ts"
-import { int, json } from "../shared/commonFlags.ts"
+import { int, json } from "../shared/flags.ts"
 import { max, median, quantile } from "../shared/statistics.ts"
 import { cpuMillis } from "../shared/usage.ts"
 
@@ -218,10 +218,18 @@ const checksOf = (figures: Effect.Success<ReturnType<typeof measure>>): Readonly
 export const broadcastCommand = Command.make(
   "broadcast",
   {
-    nodes: int("nodes", "Nodes, each on UDP in this process", 2, 500, 64),
-    publishes: int("publishes", "How many messages are published, one after another", 1, 100_000, 100),
-    size: int("size", "Bytes of a payload", 16, 1_000_000, 100),
-    pause: int("pause", "Milliseconds between a message that has arrived everywhere and the next", 0, 60_000, 50),
+    nodes: int("nodes", "Nodes, each on UDP in this process", { min: 2, max: 500, default: 64 }),
+    publishes: int("publishes", "How many messages are published, one after another", {
+      min: 1,
+      max: 100_000,
+      default: 100
+    }),
+    size: int("size", "Bytes of a payload", { min: 16, max: 1_000_000, default: 100 }),
+    pause: int("pause", "Milliseconds between a message that has arrived everywhere and the next", {
+      min: 0,
+      max: 60_000,
+      default: 50
+    }),
     strategy: Flag.Literals("strategy", Record.keys(strategies)).pipe(
       Flag.withDescription("Spread the messages with this strategy"),
       Flag.withDefault(defaultStrategy)

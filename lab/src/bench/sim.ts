@@ -7,7 +7,7 @@ import { TestClock } from "effect/testing"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { alternate, checksTable, report } from "../shared/checks.ts"
-import { int, json } from "../shared/commonFlags.ts"
+import { int, json } from "../shared/flags.ts"
 import { median } from "../shared/statistics.ts"
 import { cpuMillis, liveHeapBytes } from "../shared/usage.ts"
 
@@ -98,8 +98,8 @@ const speedup = Effect.gen(function*() {
 export const simCommand = Command.make(
   "sim",
   {
-    nodes: int("nodes", "Nodes of the cluster", 2, 2000, 200),
-    seconds: int("seconds", "Virtual seconds of idling that are measured", 1, 3600, 60),
+    nodes: int("nodes", "Nodes of the cluster", { min: 2, max: 2000, default: 200 }),
+    seconds: int("seconds", "Virtual seconds of idling that are measured", { min: 1, max: 3600, default: 60 }),
     seed: Flag.String("seed").pipe(
       Flag.withDescription("Take all randomness from this seed"),
       Flag.withDefault("bench")

@@ -4,7 +4,7 @@ import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { Array, Effect, Layer, Random, Record, Schema, Stream } from "effect"
 import { Command, Flag } from "effect/cli"
 import { allHold, checksTable, progress, report, verdict } from "../shared/checks.ts"
-import { int, json } from "../shared/commonFlags.ts"
+import { int, json } from "../shared/flags.ts"
 import { format, max } from "../shared/statistics.ts"
 
 class Values extends ReplicatedMap.Service<Values>()("app/M", { key: Schema.String, value: Schema.String }) {}
@@ -209,7 +209,11 @@ const rowsFor = (without: ReturnType<typeof simulate>) => ({
 export const zonesCommand = Command.make(
   "zones",
   {
-    nodes: int("nodes", "Nodes in each of the three zones. The targets are meant for 10", 2, 200, 10),
+    nodes: int("nodes", "Nodes in each of the three zones. The targets are meant for 10", {
+      min: 2,
+      max: 200,
+      default: 10
+    }),
     seed: Flag.String("seed").pipe(
       Flag.withDescription("Take all randomness from this seed"),
       Flag.withDefault("bench")

@@ -146,7 +146,7 @@ export const command = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Simulates anti-entropy alone: in each round, each node compares its data with a random peer.
+  Command.withDescription(`Simulate anti-entropy alone: in each round, each node compares its data with a random peer.
 
   Demers et al. 1987 §1.3. The rumor always reaches all nodes in the end. Push is
   fast while few nodes have the rumor, and pull is fast when few nodes lack it.
@@ -157,7 +157,7 @@ export const command = Command.make(
     pull      requests the rumors it lacks      ${Theory.formulas.pull}
     pushPull  does both                         ${Theory.formulas.pushPull}
 ${Flags.legend}`),
-  Command.withShortDescription("Compares the rounds of anti-entropy with the theory"),
+  Command.withShortDescription("Compare the rounds of anti-entropy with the theory"),
   Command.withExamples([
     {
       command: "lab anti-entropy --mode push,pull,pushPull --nodes 100,1000,10000 --plot anti-entropy.svg",

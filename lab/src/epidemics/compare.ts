@@ -101,14 +101,14 @@ export const command = Command.make(
   })
 ).pipe(
   Command.withDescription(
-    `Compares the strategies with their defaults: their costs, their speed, and the nodes that they miss.
+    `Compare the strategies with their defaults: their costs, their speed, and the nodes that they miss.
 
   A round takes ${roundMillis} ms. The table has the last arrival in milliseconds, and --json has it in rounds.
 
 ${names.map((name) => `    ${name.padEnd(25)}${get(name).about}`).join("\n")}
 ${Flags.legend}`
   ),
-  Command.withShortDescription("Compares the costs and the speed of all strategies"),
+  Command.withShortDescription("Compare the costs and the speed of all strategies"),
   Command.withExamples([
     { command: "lab compare", description: "The strategies among 1000 nodes" },
     {

@@ -69,13 +69,13 @@ export const command = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Simulates direct mail: the origin sends the rumor once to each of the other nodes.
+  Command.withDescription(`Simulate direct mail: the origin sends the rumor once to each of the other nodes.
 
   Demers et al. 1987 §1.2. A lost datagram stays lost, so 5% packet loss misses
   5% of the nodes. Anti-entropy repairs this: in each round, each node compares
   its data with a random peer.
 ${Flags.legend}`),
-  Command.withShortDescription("Counts the nodes that direct mail misses, with and without repair"),
+  Command.withShortDescription("Count the nodes that direct mail misses, with and without repair"),
   Command.withExamples([
     { command: "lab direct-mail --loss 0,0.01,0.05,0.1,0.2,0.5", description: "With growing packet loss" },
     { command: "lab direct-mail --loss 0.1 --json", description: "For a script" }

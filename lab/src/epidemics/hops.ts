@@ -51,11 +51,11 @@ export const command = Command.make(
     yield* print([text], printed({ seed }, cells, (cell) => ({ theory: theory(cell) })), json)
   })
 ).pipe(
-  Command.withDescription(`Counts the hops of an update: if each node tells f others, h hops reach about f^h nodes.
+  Command.withDescription(`Count the hops of an update: if each node tells f others, h hops reach about f^h nodes.
 
   So n nodes need about log n / log f hops. The nodes run the default strategy,
   DirectMailWithRepair, with f as its option fanOut. No datagram is lost.`),
-  Command.withShortDescription("Counts the hops of an update, for several fan-outs"),
+  Command.withShortDescription("Count the hops of an update, for several fan-outs"),
   Command.withExamples([
     { command: "lab hops", description: "Three fan-outs in clusters of three sizes" },
     { command: "lab hops --nodes 1000 --fanOut 999,5", description: "A central sender, and nodes that share the work" }

@@ -85,12 +85,12 @@ export const command = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Simulates push-then-pull: each node gets about one copy of the rumor.
+  Command.withDescription(`Simulate push-then-pull: each node gets about one copy of the rumor.
 
   Mercier, Hayez, Matos 2017. Nodes push the rumor while few have it, so few get
   it twice. Then they only announce its id, and the others request it.
 ${Flags.legend}`),
-  Command.withShortDescription("Counts the copies and the rounds of push-then-pull"),
+  Command.withShortDescription("Count the copies and the rounds of push-then-pull"),
   Command.withExamples([
     {
       command:

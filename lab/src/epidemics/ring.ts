@@ -76,7 +76,7 @@ export const command = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Simulates a ring: every node tells its successor in the order of names.
+  Command.withDescription(`Simulate a ring: every node tells its successor in the order of names.
 
   A rumor reaches n nodes within n - 1 rounds. But one lost message stops it,
   unless the nodes use anti-entropy.
@@ -84,7 +84,7 @@ export const command = Command.make(
     mail                  each node tells its successor once
     push, pull, pushPull  anti-entropy: each node compares its data with its successor in each round
 ${Flags.legend}`),
-  Command.withShortDescription("Spreads a rumor around a ring, which is predictable but slow"),
+  Command.withShortDescription("Spread a rumor around a ring, which is predictable but slow"),
   Command.withExamples([
     {
       command: "lab ring --nodes 10,100,1000 --mode mail,push,pull,pushPull",

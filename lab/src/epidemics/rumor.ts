@@ -134,14 +134,14 @@ export const command = Command.make(
     yield* print([text(cells)], printed({ seed }, cells, published), json)
   })
 ).pipe(
-  Command.withDescription(`Simulates rumor mongering: a node spreads a rumor until it loses interest.
+  Command.withDescription(`Simulate rumor mongering: a node spreads a rumor until it loses interest.
 
   Demers et al. 1987 §1.4. A node with the rumor tells one peer in each round. It
   stops after k contacts with peers that already had the rumor. The traffic ends
   by itself, but some nodes never get the rumor. With 1000 nodes and a setting of
   the paper, the table also has the published figures.
 ${Flags.legend}`),
-  Command.withShortDescription("Compares rumor mongering with the tables of Demers et al. 1987"),
+  Command.withShortDescription("Compare rumor mongering with the tables of Demers et al. 1987"),
   Command.withExamples([
     { command: "lab rumor --k 1,2,3,4,5", description: "The paper's table 1" },
     { command: "lab rumor --interest blind --stop coin --k 1,2,3,4,5", description: "Table 2" },

@@ -73,7 +73,7 @@ export const command = Command.make(
   })
 ).pipe(
   Command.withDescription(
-    `Simulates two networks that share one link. In each round, each node compares its data with one peer.
+    `Simulate two networks that share one link. In each round, each node compares its data with one peer.
 
   Demers et al. 1987 §3: a uniform choice of peers overloads the link. If nodes
   prefer near peers, the link carries far less, and an update takes a little
@@ -83,7 +83,7 @@ export const command = Command.make(
     by distance   PeerSelection.spatial, with each network as a zone
     paper         table 4 of the paper: the transatlantic link of Xerox's network`
   ),
-  Command.withShortDescription("Measures how a preference for near peers relieves the link between two networks"),
+  Command.withShortDescription("Measure how a preference for near peers relieves the link between two networks"),
   Command.withExamples([
     { command: "lab spatial --plot spatial.svg", description: "Networks of about the size of those in the paper" },
     { command: "lab spatial --local 10 --remote 10", description: "Two small zones" }

@@ -78,12 +78,12 @@ const command = Command.make(
     yield* report({ tables, figures, holds: rows.every(({ holds }) => holds) }, json)
   })
 ).pipe(
-  Command.withDescription(`Checks that costs stay flat while a cluster gets older and larger.
+  Command.withDescription(`Check that costs stay flat while a cluster gets older and larger.
 
   A row compares one cost with its target. A curve shows the traffic of one node
   against the age or the size of the cluster, and --plot draws the curves.
   If a row misses its target, the exit status is 1, and "holds" in the JSON is false.`),
-  Command.withShortDescription("Checks that costs stay flat while a cluster gets older and larger"),
+  Command.withShortDescription("Check that costs stay flat while a cluster gets older and larger"),
   Command.withExamples([
     { command: "lab growth --quick", description: "Everything, at small sizes" },
     { command: "lab growth --only leave,suspect --json", description: "Two rows, for a script" },

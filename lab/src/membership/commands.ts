@@ -11,7 +11,6 @@ import {
   int,
   json,
   lossShares,
-  milliseconds,
   print,
   seed,
   several,
@@ -126,7 +125,7 @@ const detection = Command.make(
     yield* print(Tables.detection(figures, trial), { ...setting, ...figures }, json)
   })
 ).pipe(
-  Command.withDescription(`Measures how fast a protocol detects a crash, and how often it declares a running node dead.
+  Command.withDescription(`Measure how fast a protocol detects a crash, and how often it declares a running node dead.
 
   In each simulated cluster, all nodes join at once. Then some nodes stall again and
   again, and healthy ones crash at random moments and restart. The keys of --json:
@@ -137,7 +136,7 @@ const detection = Command.make(
                     about one incarnation of a member are one verdict
     load            datagrams, their bytes, and exchanges over streams, in an idle cluster
     join            milliseconds until each node knows all others`),
-  Command.withShortDescription("Measures how fast a protocol detects a crash, and how often it is wrong"),
+  Command.withShortDescription("Measure how fast a protocol detects a crash, and how often it is wrong"),
   Command.withExamples([
     { command: "lab detection --nodes 128 --crashes 10 --runs 20", description: "How fast is a crash known?" },
     {
@@ -174,7 +173,7 @@ const loss = Command.make(
   })
 ).pipe(
   Command.withDescription(
-    "Measures the detection time and the false positives of the protocols, with growing packet loss"
+    "Measure the detection time and the false positives of the protocols, with growing packet loss"
   )
 )
 
@@ -233,12 +232,12 @@ const lifeguard = Command.make(
     )
   })
 ).pipe(
-  Command.withDescription(`Measures how each part of Lifeguard reduces the false positives of SWIM.
+  Command.withDescription(`Measure how each part of Lifeguard reduces the false positives of SWIM.
 
   The interval experiment of the Lifeguard paper (Dadgar, Phillips, Currey 2017, §V). Some nodes stall again and
   again, while healthy nodes crash at random moments. One cluster runs for each combination of --paused,
   --pauseFor and --pauseGap.`),
-  Command.withShortDescription("Measures how each part of Lifeguard reduces the false positives of SWIM")
+  Command.withShortDescription("Measure how each part of Lifeguard reduces the false positives of SWIM")
 )
 
 const load = Command.make(
@@ -260,7 +259,7 @@ const load = Command.make(
     const cells = yield* Experiments.load(what, { seed, threads })
     yield* print([Tables.load(cells, what)], { ...what, seed, cells: cells.map(Experiments.printed) }, json)
   })
-).pipe(Command.withDescription("Measures the traffic of an idle node, for several cluster sizes"))
+).pipe(Command.withDescription("Measure the traffic of an idle node, for several cluster sizes"))
 
 /** The commands of `pnpm lab` that simulate membership protocols. */
 export const commands = [trace, detection, loss, lifeguard, load] as const

@@ -123,7 +123,7 @@ export const command = Command.make(
     return Console.log([...heading, ...joinAndCrash(protocol, { seed }).flatMap(format)].join("\n"))
   }
 ).pipe(
-  Command.withDescription("Prints the messages of a membership protocol, while a node joins and crashes"),
+  Command.withDescription("Print the messages of a membership protocol, while a node joins and crashes"),
   Command.withExamples([
     {
       command: "lab trace --membership cluster-bus",

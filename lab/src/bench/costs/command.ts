@@ -2,7 +2,7 @@
 import { Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
 import { report } from "../../shared/checks.ts"
-import { int, json, oneOrAll } from "../../shared/commonFlags.ts"
+import { int, json, oneOrAll } from "../../shared/flags.ts"
 import { settle } from "../settle.ts"
 import type { Experiment } from "./experiment.ts"
 import { measure } from "./measure.ts"
@@ -20,14 +20,16 @@ export const costsCommand = (experiments: ReadonlyArray<Experiment>, duration: s
         "Measure only these rows",
         experiments.flatMap(({ rows }) => Object.keys(rows))
       ),
-      rounds: int("rounds", "How often each row is measured. With 0, each row has its own number", 0, 100, 0),
-      keys: int(
-        "keys",
-        "Keys of a map. The rate of writes is measured with at most 200,000",
-        100,
-        1_000_000,
-        1_000_000
-      ),
+      rounds: int("rounds", "How often each row is measured. With 0, each row has its own number", {
+        min: 0,
+        max: 100,
+        default: 0
+      }),
+      keys: int("keys", "Keys of a map. The rate of writes is measured with at most 200,000", {
+        min: 100,
+        max: 1_000_000,
+        default: 1_000_000
+      }),
       settle,
       json
     },

@@ -6,7 +6,7 @@ import * as Path from "node:path"
 import { isInstalled, run } from "../../../../tests/support/processes.ts"
 import * as Builds from "../../shared/builds.ts"
 import { allHold, checksTable, progress, report } from "../../shared/checks.ts"
-import { int, json, oneOrAll } from "../../shared/commonFlags.ts"
+import { int, json, oneOrAll } from "../../shared/flags.ts"
 import { settle } from "../settle.ts"
 import * as Cluster from "./cluster.ts"
 import { type Library, parts, type Row } from "./parts.ts"
@@ -41,11 +41,15 @@ export const memberlistCommand = Command.make(
   "memberlist",
   {
     only: oneOrAll("only", "Run only these parts", Record.keys(parts)),
-    processes: int("processes", "Processes of each cluster", 3, 100, 12),
-    messages: int("messages", "Messages that are measured in each cluster, after a warm-up", 1, 1000, 100),
-    trials: int("trials", "Trials with a killed process, and with a frozen one", 1, 100, 5),
+    processes: int("processes", "Processes of each cluster", { min: 3, max: 100, default: 12 }),
+    messages: int("messages", "Messages that are measured in each cluster, after a warm-up", {
+      min: 1,
+      max: 1000,
+      default: 100
+    }),
+    trials: int("trials", "Trials with a killed process, and with a frozen one", { min: 1, max: 100, default: 5 }),
     settle,
-    idle: int("idle", "Seconds for which idle processes are measured", 1, 3600, 60),
+    idle: int("idle", "Seconds for which idle processes are measured", { min: 1, max: 3600, default: 60 }),
     json
   },
   Effect.fnUntraced(function*({ json, only, ...options }) {

@@ -5,7 +5,7 @@ import * as Path from "node:path"
 import { run } from "../../../../tests/support/processes.ts"
 import * as Builds from "../../shared/builds.ts"
 import { alternate, report } from "../../shared/checks.ts"
-import { int, json, oneOrAll } from "../../shared/commonFlags.ts"
+import { int, json, oneOrAll } from "../../shared/flags.ts"
 import { format } from "../../shared/statistics.ts"
 import { table } from "../../shared/table.ts"
 import type { Figures, Scenario } from "./scenario.ts"
@@ -57,8 +57,12 @@ export const overloadCommand = Command.make(
       Flag.optional
     ),
     only: oneOrAll("only", "Run only these scenarios", Record.keys(defaultProcesses)),
-    rounds: int("rounds", "How often each build runs each scenario", 1, 100, 1),
-    processes: int("processes", "Processes of the cluster. With 0, a start has 24, and a deploy has 16", 0, 250, 0),
+    rounds: int("rounds", "How often each build runs each scenario", { min: 1, max: 100, default: 1 }),
+    processes: int("processes", "Processes of the cluster. With 0, a start has 24, and a deploy has 16", {
+      min: 0,
+      max: 250,
+      default: 0
+    }),
     json
   },
   Effect.fnUntraced(function*({ against, json, only, rounds, ...options }) {

@@ -3,7 +3,7 @@ import { Effect, Record } from "effect"
 import { Command } from "effect/cli"
 import * as Builds from "../../shared/builds.ts"
 import { allHold, checksTable, report } from "../../shared/checks.ts"
-import { int, json, oneOrAll } from "../../shared/commonFlags.ts"
+import { int, json, oneOrAll } from "../../shared/flags.ts"
 import { formatSummary } from "../../shared/statistics.ts"
 import { count, table } from "../../shared/table.ts"
 import { cases, type Outcome, type Row } from "./cases.ts"
@@ -27,10 +27,14 @@ export const topicsCommand = Command.make(
   "topics",
   {
     only: oneOrAll("only", "Measure only these cases", Record.keys(cases)),
-    rounds: int("rounds", "How often each set-up runs in each comparison", 1, 100, 3),
-    seconds: int("seconds", "Seconds of each measurement", 1, 60, 4),
-    warmUp: int("warm-up", "Seconds of the same load before each measurement", 1, 60, 5),
-    fill: int("fill", "Seconds of load that fill the stores of our nodes before their latency is measured", 1, 100, 60),
+    rounds: int("rounds", "How often each set-up runs in each comparison", { min: 1, max: 100, default: 3 }),
+    seconds: int("seconds", "Seconds of each measurement", { min: 1, max: 60, default: 4 }),
+    warmUp: int("warm-up", "Seconds of the same load before each measurement", { min: 1, max: 60, default: 5 }),
+    fill: int("fill", "Seconds of load that fill the stores of our nodes before their latency is measured", {
+      min: 1,
+      max: 100,
+      default: 60
+    }),
     json
   },
   Effect.fnUntraced(function*({ json, only, ...flags }) {
