@@ -164,7 +164,7 @@ const soaking = Command.make(
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measure what the add-ons cost on this machine"),
   Command.withSubcommands([
-    costsCommand(idle, "about 4 minutes"),
+    costsCommand(idle, "about 6 minutes"),
     calling,
     deploying,
     persisting,

@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import { makeProtocol } from "../../../packages/core/src/broadcast/internal/machine.ts"
 import { combine } from "../../../packages/core/src/broadcast/internal/strategies/spreadReport.ts"
 import * as Experiment from "../../src/epidemics/Experiment.ts"
+import { estimate } from "../../src/epidemics/figures.ts"
 
 // -----------------------------------------------------------------------------
 // Demers et al. 1987, tables 1 to 3
@@ -39,16 +40,11 @@ const spread = (options: RumorMongering.Options, seed: string) => {
   })
   experiment.step(0, (machine) => machine.publish("topic", new Uint8Array(1)))
   // nodes that pull never stop, so the run ends after 8 rounds without a payload
-  experiment.run({ until: Infinity, while: () => experiment.now < lastSent + 8 * second })
+  const endOfRun = () => lastSent + 8 * second
+  while (experiment.now < endOfRun()) experiment.run({ until: endOfRun() })
   const report = combine(experiment.machines.flatMap((machine) => [...machine.reports().values()]))
   const copies = report.published * nodes
   return { residue: 1 - report.delivered / copies, traffic: report.payloadMessages / copies, delayLast: last }
-}
-
-const estimate = (values: ReadonlyArray<number>) => {
-  const mean = values.reduce((sum, value) => sum + value) / values.length
-  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (values.length - 1)
-  return { mean, error: Math.sqrt(variance / values.length) }
 }
 
 type Row = readonly [k: number, residue: string, traffic: string, delayLast: string, runs: number]
