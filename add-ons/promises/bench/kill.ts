@@ -5,7 +5,7 @@
 import { Effect, Random } from "effect"
 import { io as connectTo } from "socket.io-client"
 import type { Build } from "../../../lab/src/shared/builds.ts"
-import { type Check } from "../../../lab/src/shared/checks.ts"
+import type { Check } from "../../../lab/src/shared/checks.ts"
 import { processes, type Report } from "./orders.ts"
 import { startServers } from "./servers.ts"
 

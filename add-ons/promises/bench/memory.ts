@@ -5,7 +5,7 @@
 import { Effect, FileSystem } from "effect"
 import * as Path from "node:path"
 import type { Build } from "../../../lab/src/shared/builds.ts"
-import { type Check } from "../../../lab/src/shared/checks.ts"
+import type { Check } from "../../../lab/src/shared/checks.ts"
 import { format, mean } from "../../../lab/src/shared/statistics.ts"
 import { startWorker } from "../../../tests/support/processes.ts"
 import type { MemoryReport } from "./memoryReport.ts"

@@ -1,6 +1,6 @@
 /** Checks that many followers of one entity get each event once and in order. */
 import { Array, Effect, Number, Schedule, Stream } from "effect"
-import { type Check } from "../../../../lab/src/shared/checks.ts"
+import type { Check } from "../../../../lab/src/shared/checks.ts"
 import { quantile } from "../../../../lab/src/shared/statistics.ts"
 import type { Create } from "./databases.ts"
 import { Counter, Counters } from "./entities.ts"

@@ -2,7 +2,7 @@
 import { EntityStore } from "@effect-gossip/cluster"
 import { Array, Effect, Schedule } from "effect"
 import { EntityId, ShardId, Sharding } from "effect/cluster"
-import { type Check } from "../../../../lab/src/shared/checks.ts"
+import type { Check } from "../../../../lab/src/shared/checks.ts"
 import { quantile } from "../../../../lab/src/shared/statistics.ts"
 import { cpuMillis } from "../../../../lab/src/shared/usage.ts"
 import type { Create } from "./databases.ts"
