@@ -32,7 +32,7 @@ export interface Experiment<Name extends string = string> {
   readonly rounds?: number
   /** Whether the processes only wait. All such experiments run at the same time, because each one takes minutes. */
   readonly isIdle?: boolean
-  readonly measure: (round: Round) => Measurement<Record<NoInfer<Name>, number>>
+  readonly measure: (round: Round) => Measurement<Record<Name, number>>
   /** Another variant, with which some rows are compared. With `--against`, the commit takes its place. */
   readonly peer?: Peer<NoInfer<Name>> | undefined
 }

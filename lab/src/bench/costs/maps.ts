@@ -70,7 +70,7 @@ export const maps = [
     measure: ({ build, keys }) =>
       Effect.map(writesPerSecond(build, keys, "writeAlone"), (singleWriter) => ({ singleWriter }))
   }),
-  Experiment.make({
+  Experiment.make<"joinerHeap" | "firstSync">({
     rows: {
       joinerHeap: { title: "heap of a joiner, for each key", unit: "B", target: { atMost: 1.1 } },
       firstSync: { title: "first sync of a joiner", unit: "s" }
