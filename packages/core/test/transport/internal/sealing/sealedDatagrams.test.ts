@@ -264,7 +264,7 @@ describe("a receiver of sealed datagrams", () => {
     test(`follows the mode ${mode}, whatever its peer has sent before`, function*() {
       const { inject, send, server } = yield* makePair({ mode })
       assert.lengthOf(send(1), size)
-      inject(Uint8Array.of(0xe6, 3))
+      inject(Uint8Array.of(0xe6, 2))
       assert.deepStrictEqual(server.numbers(), [...numbers])
     })
   }
