@@ -42,6 +42,22 @@ describe("rates", () => {
     assert.isEmpty(after(overviewOf(counted("a", 0, 5)), overviewOf(counted("a", 0, 5))).rates)
   })
 
+  /** Returns the mean rate of a topic, given its number of messages at each of these seconds. */
+  const meanOf = (seconds: ReadonlyArray<number>, countAt: (second: number) => number) => {
+    const { rates } = after(...seconds.map((second) => overviewOf(counted("a", second, countAt(second)))))
+    return History.meanRate(rates, ({ published }) => published.get("t"))
+  }
+
+  it.each([12, 13])("has a mean of 0.5 for a message every 2 s, after %i overviews", (length) => {
+    const seconds = Array.from({ length }, (_, second) => second)
+    assert.strictEqual(meanOf(seconds, (second) => Math.floor(second / 2)), 0.5)
+  })
+
+  it("weights each interval by its length, and forgets a burst after 10 s", () => {
+    assert.strictEqual(meanOf([0, 1, 10], (second) => second === 0 ? 0 : 50), 5)
+    assert.strictEqual(meanOf([0, 1, 11], (second) => second === 0 ? 0 : 50), 0)
+  })
+
   it("keeps five minutes", () => {
     const { rates } = after(...Array.from({ length: 100 }, (_, step) => overviewOf(counted("a", step * 10, step))))
     assert.lengthOf(rates, 30)

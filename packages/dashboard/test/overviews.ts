@@ -184,6 +184,7 @@ export const hostileText = `<img src=x onerror=alert(1)></script>\u202egnp.exe${
 
 export const overviews = {
   healthy: cluster({ size: 3 }),
+  medium: cluster({ size: 14 }),
   problems: cluster({
     size: 5,
     silent: [3, 4],

@@ -98,4 +98,8 @@ export const states: Record<string, State> = {
   hostile: { source: () => ticking(overviews.hostile), reach: charts }
 }
 
-export const screens = { desktop: { width: 1360, height: 800 }, phone: { width: 375, height: 700 } }
+export const screens = {
+  desktop: { width: 1360, height: 800 },
+  laptop: { width: 1366, height: 680 },
+  phone: { width: 375, height: 700 }
+}

@@ -79,7 +79,7 @@ export const Chart = (props: ChartProps) => {
           {
             ...axis,
             size: 52,
-            space: 28,
+            space: Math.max(28, height / 6.5),
             grid: { stroke: colour("--line"), width: 1 },
             values: (_, ticks) => ticks.map((value) => formatY(value))
           }

@@ -1,10 +1,10 @@
 /** Topics and collections, each with its rates. */
 import * as Format from "../format.ts"
-import type { History, Rates } from "../model/history.ts"
+import { type History, meanRate, meanSeconds, type Rates } from "../model/history.ts"
 import { Card, Empty, Name, State, Table } from "./basics.tsx"
 import { Chart } from "./Chart.tsx"
 
-type Rate = Exclude<keyof Rates, "at">
+type Rate = Exclude<keyof Rates, "at" | "millis">
 
 const isBuiltIn = (name: string) => Number(name.startsWith("@effect-gossip/"))
 
@@ -16,8 +16,14 @@ const byName = <A extends { readonly name: string }>(all: ReadonlyArray<A>) =>
 const highest = (values: ReadonlyArray<number>): number => values.reduce((a, b) => Math.max(a, b), 0)
 
 const latest = ({ rates }: History, rate: Rate, name: string): string | undefined => {
-  const value = rates.at(-1)?.[rate].get(name)
+  const value = meanRate(rates, (interval) => interval[rate].get(name))
   return value === undefined ? undefined : Format.decimal(value)
+}
+
+/** Returns the mean rate of all names together, at the end of each interval. */
+const curveOf = (rates: ReadonlyArray<Rates>, rate: Rate) => {
+  const totals = new Map(rates.map((interval) => [interval, [...interval[rate].values()].reduce((a, b) => a + b, 0)]))
+  return rates.map((_, index) => meanRate(rates.slice(0, index + 1), (interval) => totals.get(interval)) ?? null)
 }
 
 const RateChart = ({ label, rates, shown }: {
@@ -30,10 +36,7 @@ const RateChart = ({ label, rates, shown }: {
       <Chart
         label={label}
         x={rates.map(({ at }) => at)}
-        series={shown.map((label) => ({
-          label,
-          values: rates.map((sample) => [...sample[label].values()].reduce((a, b) => a + b, 0))
-        }))}
+        series={shown.map((label) => ({ label, values: curveOf(rates, label) }))}
         formatX={Format.timeOfDay}
         formatY={(value) => `${Format.decimal(value)}/s`}
         height={100}
@@ -45,7 +48,11 @@ const RateChart = ({ label, rates, shown }: {
 export const Topics = ({ history }: { readonly history: History }) => {
   const topics = byName(history.overview.reports.flatMap(({ document }) => document.topics))
   return (
-    <Card title="Topics" span={3} note={topics.length > 0 && "Rates are sums over all nodes"}>
+    <Card
+      title="Topics"
+      span={3}
+      note={topics.length > 0 && `Rates of all nodes together, in the last ${meanSeconds} s`}
+    >
       {topics.length === 0 ? <Empty>No node reports a topic.</Empty> : (
         <>
           <RateChart
