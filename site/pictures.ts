@@ -14,6 +14,8 @@ import { startDevCluster } from "../tests/support/devCluster.ts"
 import { root, run } from "../tests/support/processes.ts"
 
 const desktop = { width: 1220, height: 1400 }
+/** The playground fills the height of its window. */
+const laptop = { width: 1340, height: 680 }
 const phone = { width: 390, height: 1400 }
 
 /** The font of the site. With it, the pictures do not depend on the fonts of the machine. */
@@ -72,7 +74,7 @@ const playground = Effect.gen(function*() {
       await press(page, "Next round")
       await clock.filter({ hasNotText: before }).waitFor()
     }
-    await save(page, "playground", desktop, page.getByRole("banner"), cluster)
+    await save(page, "playground", laptop, page.getByRole("banner"), cluster)
     await save(page, "playground-phone", phone, cluster, cluster)
   })
 })

@@ -1,7 +1,7 @@
 /** Connects the components to the run and to the URL. */
 import { useCallback, useDeferredValue, useEffect, useMemo, useRef, useState } from "react"
 import { Choice, Logo } from "../../../packages/dashboard/page/components/basics.tsx"
-import { Curve } from "./components/Curve.tsx"
+import { Assumptions, Curve } from "./components/Curve.tsx"
 import { Detection } from "./components/Detection.tsx"
 import { NodeStatus } from "./components/NodeStatus.tsx"
 import { SettingsForm } from "./components/SettingsForm.tsx"
@@ -65,12 +65,10 @@ export const App = () => {
   }, [])
 
   const reset = (settings: Scenario.Settings) => start({ settings, steps: [] })
-  // another protocol gets the same crash, so that the visitor can compare them
-  const adjust = useCallback(
-    (next: Scenario.Settings) =>
-      start({ settings: next, steps: next.detector === settings.detector ? [] : Scenario.parse(location.hash).steps }),
-    [settings]
-  )
+  const adjust = useCallback((next: Scenario.Settings) => {
+    start(Scenario.withSettings(Scenario.parse(location.hash), next))
+    setPaused(false)
+  }, [])
   const act = useCallback((action: Scenario.Action) => player.current!.act(action), [player])
   const nextRound = () => {
     setPaused(true)
@@ -113,7 +111,7 @@ export const App = () => {
           </p>
           {isEmbedded && actions}
         </div>
-        <div className="grid">
+        <div className={isEmbedded ? "experiment embedded" : "experiment"}>
           <SettingsForm settings={settings} onChange={adjust} />
           <Stage settings={settings} frame={frame} problem={problem} onAction={act}>
             <time className="muted">{((frame?.now ?? 0) / 1000).toFixed(1)} s</time>
@@ -127,6 +125,7 @@ export const App = () => {
             ? <Detection settings={settings} crash={frame?.crash} />
             : <Curve settings={settings} frame={frame} onAction={act} />}
         </div>
+        {settings.view === "spread" && settings.method !== "default" && <Assumptions />}
         {deferredStatus && <NodeStatus status={deferredStatus} />}
       </main>
     </>

@@ -1,6 +1,6 @@
 import { assert, describe, layer } from "@effect/vitest"
 import { Context, Effect, Layer } from "effect"
-import type { Page } from "playwright-core"
+import type { Locator, Page } from "playwright-core"
 import { openTab, screens, violationsOf } from "../../../packages/dashboard/test/served.ts"
 import { hasBrowser, launchBrowser } from "../../../tests/support/browser.ts"
 import { build } from "../scripts/build.ts"
@@ -34,6 +34,12 @@ const visit = Effect.fnUntraced(function*<A>(fragment: string, use: (page: Page)
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true })
 
 const figure = async (page: Page, name: string) => page.locator(`dt:text-is("${name}") + dd`).innerText()
+
+/** Returns the distance from the top of the page to the lowest edge of these elements. */
+const bottomOf = async (elements: Locator) => {
+  await elements.first().waitFor()
+  return elements.evaluateAll((all) => scrollY + Math.max(...all.map((each) => each.getBoundingClientRect().bottom)))
+}
 
 describe.runIf(hasBrowser)("the playground", () => {
   layer(Layer.effect(Site, Site.make), { excludeTestServices: true, timeout: "2 minutes" })((it) => {
@@ -83,6 +89,45 @@ describe.runIf(hasBrowser)("the playground", () => {
         assert.strictEqual(await figure(page, "Reached"), "20 of 20")
       }))
 
+    it.effect("fits the nodes, the result and the repair into the window of a laptop", () =>
+      visit("nodes=20&k=1&steps=0.publish.0", async (page) => {
+        await page.setViewportSize(screens.laptop)
+        await button(page, "4×").click()
+        const chart = page.getByRole("img", { name: "nodes with the message" })
+        for (const part of [button(page, "Repair with anti-entropy"), page.getByRole("toolbar"), chart]) {
+          assert.isAtMost(await bottomOf(part), screens.laptop.height)
+        }
+      }))
+
+    it.effect("shows all nodes in the first screen of a phone", () =>
+      visit("", async (page) => {
+        await page.setViewportSize(screens.phone)
+        assert.isAtMost(await bottomOf(page.getByRole("toolbar").getByRole("button")), screens.phone.height)
+      }))
+
+    it.effect("names a cut as the cause of the residue, also after it has healed", () =>
+      visit("nodes=6&method=mail&steps=0.cut.3_0.publish.0", async (page) => {
+        assert.match(await page.locator(".residue").innerText(), /could not cross the cut.*Heal the network/s)
+        await button(page, "Heal the network").click()
+        await button(page, "Cut the network").waitFor()
+        assert.match(await page.locator(".residue").innerText(), /could not cross the cut.*With anti-entropy/s)
+      }))
+
+    it.effect("does not blame a cut that began after the rumor had stopped", () =>
+      visit("nodes=20&k=1&steps=0.publish.0", async (page) => {
+        await button(page, "4×").click()
+        await page.getByText("The message has stopped").waitFor()
+        await button(page, "Cut the network").click()
+        await button(page, "Heal the network").waitFor()
+        assert.include(await page.locator(".residue").innerText(), "its peers already had the rumor")
+      }))
+
+    it.effect("crashes a node for another protocol, if the visitor has crashed none", () =>
+      visit("view=crash&nodes=5", async (page) => {
+        await button(page, "Redis Cluster").click()
+        await button(page, "Restart node 2 (killed)").waitFor()
+      }))
+
     it.effect("shows the detection of a crash, and gives the same crash to another protocol", () =>
       visit("nodes=5", async (page) => {
         await button(page, "4×").click()
@@ -100,14 +145,15 @@ describe.runIf(hasBrowser)("the playground", () => {
         assert.strictEqual(await page.evaluate(() => document.documentElement.scrollWidth), screens.phone.width)
       }))
 
-    it.effect("starts a new run when a setting changes", () =>
+    it.effect("shows another method at work in a new run, also after a pause", () =>
       visit("nodes=5&steps=0.kill.1", async (page) => {
         await button(page, "Restart node 1 (killed)").waitFor()
+        await button(page, "Pause").click()
         await button(page, "Anti-entropy").click()
-        await button(page, "Kill node 1 (running)").waitFor()
+        await button(page, "Kill node 1 (has the message)").waitFor()
         assert.strictEqual(
           new URL(page.url()).hash,
-          "#view=spread&seed=1&nodes=5&method=anti-entropy&mode=push&k=2&loss=0&detector=swim"
+          "#view=spread&seed=1&nodes=5&method=anti-entropy&mode=push&k=2&loss=0&detector=swim&steps=0.publish.0"
         )
       }))
 

@@ -51,7 +51,7 @@ export const Detection = ({ crash, settings }: { readonly settings: Settings; re
         />
         <Plot
           label="The number of nodes that suspect the crashed node or list it as dead, over the time since the crash"
-          height={170}
+          height={140}
           x={points.map((index) => index * pointMillis / 1000)}
           series={[
             { label: dead, values: points.map((index) => curve[index]?.dead ?? null) },

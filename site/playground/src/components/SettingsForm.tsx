@@ -71,25 +71,21 @@ export const SettingsForm = memo(({ onChange, settings }: {
     if (value !== settings[name]) onChange({ ...settings, [name]: value })
   }
   return (
-    <section className="card span-6 settings" aria-label="Settings">
-      <div>
-        {method === undefined ?
-          (
-            <Setting title="Protocol">
-              <Choice label="Protocol" options={protocols} value={detector} onChange={set("detector")} />
-            </Setting>
-          ) :
-          (
-            <Setting title="Method">
-              <Choice label="Method" options={methods} value={method} onChange={set("method")} />
-            </Setting>
-          )}
+    <section className="card settings" aria-label="Settings">
+      <div className="method">
+        <h2>{method === undefined ? "Protocol" : "Method"}</h2>
+        {method === undefined
+          ? <Choice label="Protocol" options={protocols} value={detector} onChange={set("detector")} />
+          : <Choice label="Method" options={methods} value={method} onChange={set("method")} />}
+      </div>
+      <div className="options">
         {(method === "rumor" || method === "anti-entropy") && (
           <Setting title="Direction">
             <Choice label="Direction" options={modes} value={mode} onChange={set("mode")} />
           </Setting>
         )}
         {method === "rumor" && <Select title="Counter k" values={[1, 2, 3, 4, 5]} value={k} onChange={set("k")} />}
+        <p className="note">{explain(settings)}</p>
         <div className="world">
           <Select title="Nodes" values={[5, 10, 25, 50, 75, 100]} value={nodes} onChange={set("nodes")} />
           <Select title="Packet loss" unit="%" values={[0, 5, 10, 20, 30]} value={loss} onChange={set("loss")} />
@@ -105,7 +101,6 @@ export const SettingsForm = memo(({ onChange, settings }: {
           </Setting>
         </div>
       </div>
-      <p className="muted">{explain(settings)}</p>
     </section>
   )
 })

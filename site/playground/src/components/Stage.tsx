@@ -87,7 +87,6 @@ const Picture = ({ frame, onAction, titles }: {
       className="stage"
       role="toolbar"
       aria-label="Nodes. The arrow keys move between them."
-      style={{ "--across": Math.sqrt(nodes.length) } as CSSProperties}
       onKeyDown={move}
     >
       {cut !== undefined && <div className="cut" style={{ left: `${100 * middleOf(points, cut)}%` }} />}
@@ -111,22 +110,26 @@ const Picture = ({ frame, onAction, titles }: {
 }
 
 const Legend = memo(({ settings }: { readonly settings: Settings }) => (
-  <p className="legend">
-    {Object.entries(titlesOf(settings)).map(([state, title]) => (
-      <span key={state} className="state">
-        <i className={`dot ${state}`} />
-        {title}
-      </span>
-    ))}
-    {arrowsOf(settings).map((kind) => looks[kind]).map(({ colour, dash, title, width }) => (
-      <span key={title} className="state">
-        <svg width="18" height="4" aria-hidden>
-          <path d="M0 2h18" stroke={`var(${colour})`} strokeWidth={width} strokeDasharray={dash.join(" ")} />
-        </svg>
-        {title}
-      </span>
-    ))}
-  </p>
+  <div>
+    <p className="legend">
+      {Object.entries(titlesOf(settings)).map(([state, title]) => (
+        <span key={state} className="state">
+          <i className={`dot ${state}`} />
+          {title}
+        </span>
+      ))}
+    </p>
+    <p className="legend">
+      {arrowsOf(settings).map((kind) => looks[kind]).map(({ colour, dash, title, width }) => (
+        <span key={title} className="state">
+          <svg width="18" height="4" aria-hidden>
+            <path d="M0 2h18" stroke={`var(${colour})`} strokeWidth={width} strokeDasharray={dash.join(" ")} />
+          </svg>
+          {title}
+        </span>
+      ))}
+    </p>
+  </div>
 ))
 
 const hintOf = ({ done, steps, tick }: Frame): string =>
@@ -153,7 +156,7 @@ export const Stage = ({ children, frame, onAction, problem, settings }: {
   const isCut = frame?.cut !== undefined
   return (
     <Card title="Cluster" span={4} actions={children}>
-      <div className="body">
+      <div className="body cluster" style={{ "--across": Math.sqrt(settings.nodes) } as CSSProperties}>
         <div className="tools">
           <button
             type="button"

@@ -78,6 +78,14 @@ export const opening: Scenario = {
   from: 3 * ticksPerRound - 1
 }
 
+/** Returns the run that follows a change of the settings. It has a message or a crash, so that it shows their effect. */
+export const withSettings = (before: Scenario, settings: Settings): Scenario => {
+  if (settings.view === "spread") return { settings, steps: opening.steps }
+  // another protocol gets the same crash, so that the visitor can compare them
+  const isComparison = settings.detector !== before.settings.detector && before.steps.length > 0
+  return { settings, steps: isComparison ? before.steps : [{ tick: 0, kind: "kill", node: settings.nodes >> 1 }] }
+}
+
 export const nameOf = (node: number): string => `n${node}`
 
 const StepParts = Schema.Tuple([whole(0, maxTicks), Schema.Literals(kinds), whole(0, maxNodes - 1)])

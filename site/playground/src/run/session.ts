@@ -141,6 +141,7 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
         indexes,
         at: sim.now(),
         unixTime: clock.currentTimeMillisUnsafe(),
+        currentCut: () => cut?.at,
         hasRounds: Methods.hasRounds(settings),
         quietRounds: Methods.quietRounds(settings)
       })

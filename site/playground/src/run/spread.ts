@@ -16,6 +16,8 @@ export interface Spread {
   readonly state: "Spreading" | "Complete" | "Stopped"
   /** The last round of the curve before the visitor has started anti-entropy. */
   readonly repairedFrom: number | undefined
+  /** The latest cut during which the message was published or sent, as the index of the first node on its second side. */
+  readonly cut: number | undefined
   readonly copies: number
   readonly requests: number
   readonly announcements: number
@@ -36,6 +38,7 @@ export interface Options extends Pick<Spread, "number" | "origin" | "nodes"> {
   /** Without common rounds, the curve has a point for each {@link hopMillis}. */
   readonly hasRounds: boolean
   readonly quietRounds: number
+  readonly currentCut: () => number | undefined
   readonly indexes: ReadonlyMap<Address, number>
 }
 
@@ -52,12 +55,14 @@ export class SpreadWatcher {
   #requests = 0
   #announcements = 0
   #lastCopy = 0
+  #cut: number | undefined
   #repairedFrom: number | undefined
   /** The rounds between the end of the spread and the start of the repair. The curve leaves them out. */
   #idleRounds = 0
 
   constructor(options: Options) {
     this.#options = options
+    this.#cut = options.currentCut()
     this.#reached.add(options.origin)
     this.flights = new FlightLog(options.indexes, (sent) => this.#onSent(sent))
   }
@@ -72,6 +77,7 @@ export class SpreadWatcher {
   #onSent({ at, messages, to }: Sent): OnEnd | undefined {
     if (messages.flatMap(rumorsOf).some(({ publishedAt }) => publishedAt >= this.#options.unixTime)) {
       this.#copies++
+      this.#cut = this.#options.currentCut() ?? this.#cut
       this.#lastCopy = this.#roundAt(at)
       return (isLost) => {
         if (isLost) return "Lost"
@@ -135,6 +141,7 @@ export class SpreadWatcher {
       curve,
       state: this.#state,
       repairedFrom: this.#repairedFrom,
+      cut: this.#cut,
       copies: this.#copies,
       requests: this.#requests,
       announcements: this.#announcements
