@@ -72,7 +72,7 @@ describe("the files of the site", () => {
   it("list each module in exactly one part of the reference", () => {
     const listedIn = (part: string) => [...read(`reference/${part}.html`).match(/(?<=<td><a href="[^"]+">)\w+/g) ?? []]
     const namesIn = (folder: string) => modules.filter(({ file }) => file.startsWith(folder)).map(({ name }) => name)
-    assert.includeMembers(listedIn("index"), ["NodeGossip", "Topic"])
+    assert.includeMembers(listedIn("index"), ["NodeGossip", "Gossip", "Topic"])
     assert.sameMembers([...listedIn("index"), ...listedIn("extensions")], namesIn("packages/"))
     if (hasAddOns) assert.sameMembers(listedIn("add-ons"), namesIn("add-ons/"))
   })
@@ -163,6 +163,14 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
       const firstResults = {
         "custom transport": "write-a-protocol#write-a-transport",
         "split brain": "replication#know-what-happens-in-a-partition",
+        "readiness probe": "operations#add-health-checks",
+        "log level": "operations#set-the-log-level",
+        GOSSIP_SEEDS: "details/configuration#discovery-and-membership",
+        // the add-ons also have sections with the next four titles
+        kubernetes: "deploying#kubernetes",
+        "docker compose": "deploying#docker-compose",
+        deploy: "deploying#deploying",
+        troubleshooting: "troubleshooting#troubleshooting",
         ttl: "replication#let-entries-expire",
         "how do I rotate my key": "security#rotate-the-key"
       }
