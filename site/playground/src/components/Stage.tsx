@@ -110,7 +110,7 @@ const Picture = ({ frame, onAction, titles }: {
 }
 
 const Legend = memo(({ settings }: { readonly settings: Settings }) => (
-  <div>
+  <div className="legends">
     <p className="legend">
       {Object.entries(titlesOf(settings)).map(([state, title]) => (
         <span key={state} className="state">
