@@ -93,7 +93,7 @@ it.live("an invalidation at another node refreshes an atom", () =>
     const network = Layer.succeedContext(yield* Layer.build(MemoryTransport.layerNetwork))
     const node = (number: number) =>
       GossipReactivity.layer.pipe(
-        Layer.provide(Gossip.layer({ name: `n${number}`, seeds: ["10.0.0.1:7946"], leaveTimeout: 0 })),
+        Layer.provide(Gossip.layer({ name: `n${number}`, seeds: ["10.0.0.1:7946"] })),
         Layer.provide([
           Swim.layer(),
           MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${number}:7946`) })
