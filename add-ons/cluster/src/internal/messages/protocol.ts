@@ -10,13 +10,19 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 
-/** The stored value of the event that marks a deletion. Every other event is JSON of the form `{ version, data }`. */
+/** An event as JSON text: `{ version, data }`, or {@link deletion}. */
+const EventText = Schema.String
+
+/** The text of the event that marks the deletion of the entity. */
 export const deletion = "null"
+
+/** A state as JSON text: `{ version, data }`, or the text `"null"` for the initial state. */
+const StateText = Schema.String
 
 export const Page = Schema.Struct({
   /** The cursor before the first event. */
   after: Schema.String,
-  events: Schema.Array(Schema.Struct({ cursor: Schema.String, value: Schema.String })),
+  events: Schema.Array(Schema.Struct({ cursor: Schema.String, value: EventText })),
   /** The cursor of the entity's newest event. */
   head: Schema.String
 })
@@ -28,9 +34,9 @@ export type Page = typeof Page.Type
  */
 export const Wake = Rpc.make("effect-gossip/Wake", { payload: { key: Schema.String } })
 
-/** Returns the stored state as JSON text: `{ version, data }`, or `null` for the initial state. */
+/** Returns the stored state. */
 export const Snapshot = Rpc.make("effect-gossip/Snapshot", {
-  success: Schema.Struct({ cursor: Schema.String, state: Schema.String })
+  success: Schema.Struct({ cursor: Schema.String, state: StateText })
 })
 
 /** Returns whether a new follower may start after this cursor. If it may not, the follower gets a `Gap` update. */
@@ -39,16 +45,21 @@ export const CheckCursor = Rpc.make("effect-gossip/CheckCursor", {
   success: Schema.Boolean
 })
 
+/** A cursor, or `null` to start with the oldest event. */
+const CursorOrStart = Schema.NullOr(Schema.String)
+
+/** A page, or `null` if the requested cursor is outside of the history. */
+const PageOrGap = Schema.NullOr(Page)
+
 /**
- * Returns the events after a cursor, or the oldest events if `after` is `null`. The reply is `null` if the cursor is
- * outside of the history.
+ * Returns the events after a cursor.
  *
  * This RPC also returns the events before a deletion, because connected followers still need them. So a cursor from the
  * application must pass `CheckCursor` first.
  */
 export const Read = Rpc.make("effect-gossip/Read", {
-  payload: { after: Schema.NullOr(Schema.String) },
-  success: Schema.NullOr(Page)
+  payload: { after: CursorOrStart },
+  success: PageOrGap
 })
 
 /**
@@ -57,6 +68,7 @@ export const Read = Rpc.make("effect-gossip/Read", {
  */
 export const Watch = Rpc.make("effect-gossip/Watch", { success: Page, stream: true })
 
+/** The RPCs that serve followers. `Wake` is not among them, because it goes to a helper entity. */
 export const rpcs = [Snapshot, CheckCursor, Read, Watch] as const
 
 /** The type of the entities that receive the wake-ups of a durable type. */
@@ -64,12 +76,15 @@ export const receiverOf = (type: string): string => `${Wake._tag}/${type}`
 
 export const isReceiver = (type: string): boolean => type.startsWith(receiverOf(""))
 
+/** Whether the tag belongs to any RPC of this file, including `Wake`. */
 export const isInternal = (tag: string): boolean => tag === Wake._tag || rpcs.some(({ _tag }) => _tag === tag)
 
-export type Internal = Entity.Entity<string, (typeof rpcs)[number]>
+export type FollowedEntity = Entity.Entity<string, (typeof rpcs)[number]>
 
-/** Returns an entity with the same type and shards, but only with the internal RPCs. */
-export const internalOf = <Type extends string, Rpcs extends Rpc.Any>(entity: Entity.Entity<Type, Rpcs>): Internal =>
+/** Returns an entity with the same type and shards, but only with the RPCs that serve followers. */
+export const forFollowers = <Type extends string, Rpcs extends Rpc.Any>(
+  entity: Entity.Entity<Type, Rpcs>
+): FollowedEntity =>
   Entity.fromRpcGroup<string, (typeof rpcs)[number]>(
     entity.type,
     RpcGroup.make(...rpcs).annotateMerge(entity.protocol.annotations)
