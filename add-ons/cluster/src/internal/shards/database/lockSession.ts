@@ -62,17 +62,25 @@ export class ShardsInUse {
 export const make = Effect.fnUntraced(function*(pooled: Connection, times: AdvisoryTimes, now: () => number) {
   const scope = yield* Effect.scope
   const failure = Deferred.makeUnsafe<never, SqlError>()
-  const fail = (reason: string) => Effect.asVoid(Deferred.fail(failure, sessionError(reason)))
+  /** Makes waiting and later statements fail with this reason. The returned effect itself succeeds. */
+  const markFailed = (reason: string) => Effect.asVoid(Deferred.fail(failure, sessionError(reason)))
   /** The time at which the last answered statement was sent. */
   let aliveAt = now()
   let isInterrupted = false
 
   const failOnTimeout = (sentAt: number): Effect.Effect<never, SqlError> =>
     Effect.suspend(() => {
-      const left = Math.max(aliveAt + times.lockTimeout, sentAt + times.checkInterval) - now()
+      const sessionDeadline = aliveAt + times.lockTimeout
+      // Give each statement at least `checkInterval`. Otherwise, a statement that is sent after a long pause of this
+      // process would time out before the database could answer.
+      const statementDeadline = sentAt + times.checkInterval
+      const left = Math.max(sessionDeadline, statementDeadline) - now()
       return left > 0
         ? Effect.delay(failOnTimeout(sentAt), left)
-        : Effect.andThen(fail(`the database has not answered for ${times.lockTimeout} ms`), Deferred.await(failure))
+        : Effect.andThen(
+          markFailed(`the database has not answered for ${times.lockTimeout} ms`),
+          Deferred.await(failure)
+        )
     })
 
   // Run the statement in a separate fiber, because interrupting it would close the connection and free the locks.
@@ -107,7 +115,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   )
 
   const shards = new ShardsInUse()
-  const failAsShared = fail(
+  const markFailedAsShared = markFailed(
     "a connection pooler has given the database session that holds the shard locks to another connection"
   )
 
@@ -116,8 +124,8 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     run,
     execute,
     identity,
-    fail,
-    failAsShared,
+    markFailed,
+    markFailedAsShared,
     /** Waits until the session fails, and then fails with the same error. */
     failure: Deferred.await(failure),
     hasFailed: () => Deferred.isDoneUnsafe(failure),
@@ -127,7 +135,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
       (found) =>
         SharedSessions.isSameSession(found, identity)
           ? Effect.void
-          : Effect.andThen(failAsShared, Deferred.await(failure))
+          : Effect.andThen(markFailedAsShared, Deferred.await(failure))
     ),
     shards,
     /** Waits until `shards` is empty, but no longer than PostgreSQL would keep the idle session open. */

@@ -46,12 +46,12 @@ const sharedError = LockSession.sessionError(`${SharedSessions.problem}. ${Share
  *
  * Each statement checks the scope, because a finalizer that is added here would run after the one of the storage.
  */
-const lendToEffect = (pooled: Connection, { fail, run }: LockSession.LockSession) =>
+const lendToEffect = (pooled: Connection, { markFailed, run }: LockSession.LockSession) =>
   Effect.map(Effect.scope, (loan): Connection => {
     const runOnLoan = <A>(statement: Effect.Effect<A, SqlError>) =>
       Effect.gen(function*() {
         const hasStorageGivenUp = loan.state._tag === "Closed"
-        if (hasStorageGivenUp) yield* fail("an operation on the locks has timed out or was interrupted")
+        if (hasStorageGivenUp) yield* markFailed("an operation on the locks has timed out or was interrupted")
         return yield* run(statement)
       })
     return {
@@ -114,7 +114,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
     yield* Effect.addFinalizer(() =>
       Effect.andThen(
         Effect.sync(() => open.delete(session)),
-        session.fail("the database session that holds the shard locks has ended")
+        session.markFailed("the database session that holds the shard locks has ended")
       )
     )
     return session
