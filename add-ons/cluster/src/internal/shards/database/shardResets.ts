@@ -26,7 +26,9 @@ const make = Effect.gen(function*() {
   if (storage === MessageStorage.noop) return storage
   const scope = yield* Effect.scope
   const resetting = yield* Semaphore.make(1)
+  /** The shards of the next reset. That reset takes them all when it starts, which is after the running one ends. */
   const pending = new Map<string, ShardId>()
+  /** Waits until the latest reset has ended, or until `readDelay` has passed since it was queued. */
   let awaitResets: Effect.Effect<unknown> = Effect.void
 
   const resetPending = resetting.withPermit(Effect.suspend(() => {
@@ -36,11 +38,16 @@ const make = Effect.gen(function*() {
   }))
 
   const resetShards: typeof storage.resetShards = Effect.fnUntraced(function*(shards) {
-    const isScheduled = pending.size > 0
+    // Whoever adds the first pending shard queues a reset. Later shards join that reset, until it starts.
+    const isResetQueued = pending.size > 0
     for (const shard of shards) pending.set(String(shard), shard)
-    if (isScheduled || pending.size === 0) return
+    const needsNewReset = !isResetQueued && pending.size > 0
+    if (!needsNewReset) return
     const reset = yield* Effect.forkIn(resetPending, scope)
-    awaitResets = Fiber.await(yield* Effect.forkIn(Effect.timeoutOption(Fiber.await(reset), readDelay), scope))
+    const awaitResetOrTimeout = Effect.timeoutOption(Fiber.await(reset), readDelay)
+    // Wait in one fiber, so that all reads share one deadline.
+    const sharedWait = yield* Effect.forkIn(awaitResetOrTimeout, scope)
+    awaitResets = Fiber.await(sharedWait)
   })
 
   return MessageStorage.MessageStorage.of({
