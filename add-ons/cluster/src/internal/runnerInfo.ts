@@ -36,7 +36,7 @@ export const toInfo = ({ address, groups, weight }: Runner.Runner): Info => ({
 
 /** Returns the runner of a live member. */
 export const runnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined =>
-  isLive(member) ? formerRunnerOf(info, member) : undefined
+  isLive(member) ? announcedRunnerOf(info, member) : undefined
 
 // cache the decoded metadata, because Effect Cluster lists the runners ten times per second
 const infos = new WeakMap<Member, Info>()
@@ -53,7 +53,7 @@ export const infoOf = (info: RunnerInfo["Service"], member: Member): Info => {
 }
 
 /** Returns the runner of a member, even if the member is dead. */
-export const formerRunnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined => {
+export const announcedRunnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined => {
   const known = runners.get(member)
   if (known !== undefined) return known
   const { groups, host, port, weight } = infoOf(info, member)

@@ -13,7 +13,7 @@ import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import * as SubscriptionRef from "effect/SubscriptionRef"
 import { ClusterStatus, Runner } from "../../ClusterStatus.ts"
-import { formerRunnerOf, RunnerInfo } from "../runnerInfo.ts"
+import { announcedRunnerOf, RunnerInfo } from "../runnerInfo.ts"
 import * as ShardStatus from "./shardStatus.ts"
 
 const HostedShards = Schema.Struct({ shards: Runner.fields.shards })
@@ -27,12 +27,28 @@ class Published extends Presence.Service<Published>()("@effect-gossip/cluster/St
 /** Changes within this time are published together. */
 const publishDelay = "50 millis"
 
-/** Publishes the shards of this runner, and provides the `RunnerStorage` that observes them. */
+const isSameList = (addresses: ReadonlyArray<RunnerAddress>, others: ReadonlyArray<RunnerAddress>): boolean =>
+  addresses.length === others.length && addresses.every((address, index) => Equal.equals(address, others[index]))
+
+/** Whether no address belongs to the member. The `host` of a runner's address is the name of its node. */
+const lacks = (member: string) => (addresses: ReadonlyArray<RunnerAddress>) =>
+  addresses.every(({ host }) => host !== member)
+
+/**
+ * Makes `ClusterStatus` together with a wrapper of `RunnerStorage`, because the status comes from observing the calls
+ * that Effect Cluster makes to the storage:
+ *
+ * ```text
+ * acquire, release -> shards -> published (to all nodes) -+
+ * getRunners       -> registered -------------------------+-> ClusterStatus
+ * ```
+ */
 const make = Effect.gen(function*() {
   const storage = yield* RunnerStorage
   const membership = yield* Membership
   const info = yield* RunnerInfo
   const published = yield* Published
+  /** The shards that this runner has acquired, and not yet released. */
   const shards = new Set<string>()
   /** The addresses of the runners that Effect Cluster has last read from the storage. */
   const registered = yield* SubscriptionRef.make<ReadonlyArray<RunnerAddress>>([])
@@ -51,13 +67,14 @@ const make = Effect.gen(function*() {
     isChanged.openUnsafe()
   }
 
-  yield* Effect.gen(function*() {
+  const publishNextChange = Effect.gen(function*() {
     yield* isChanged.await
     yield* Effect.sleep(publishDelay)
     yield* isChanged.close
     yield* recordMoves
     yield* published.set("runner", { shards: [...shards] })
-  }).pipe(
+  })
+  yield* publishNextChange.pipe(
     Effect.catch((error) => Effect.logWarning(`could not publish the shards of this runner: ${error.message}`)),
     Effect.forever,
     Effect.forkScoped
@@ -66,8 +83,7 @@ const make = Effect.gen(function*() {
   const getRunners = Effect.tap(storage.getRunners, (runners) => {
     const addresses = runners.map(([{ address }]) => address)
     const before = SubscriptionRef.getUnsafe(registered)
-    const isSame = addresses.length === before.length && addresses.every((one, at) => Equal.equals(one, before[at]))
-    return isSame ? Effect.void : SubscriptionRef.set(registered, addresses)
+    return isSameList(addresses, before) ? Effect.void : SubscriptionRef.set(registered, addresses)
   })
 
   // `orDie` is safe, because the read does not wait for the first sync, and so cannot fail.
@@ -80,16 +96,14 @@ const make = Effect.gen(function*() {
     const hostedShards = yield* readHostedShards
     const addresses = SubscriptionRef.getUnsafe(registered)
     return (yield* membership.knownMembers).flatMap((member): Array<Runner> => {
-      const runner = formerRunnerOf(info, member)
+      const runner = announcedRunnerOf(info, member)
       if (runner === undefined || !addresses.some(Equal.equals(runner.address))) return []
       const { shards = [] } = hostedShards.get(member.id) ?? {}
       return [{ name: member.id, status: member.status, groups: runner.groups, shards }]
     }).toSorted((a, b) => a.name < b.name ? -1 : 1)
   })
 
-  const lacks = (member: string) => (addresses: ReadonlyArray<RunnerAddress>) =>
-    addresses.every(({ host }) => host !== member)
-
+  /** A member is **replaced** if it is not registered, and registered runners host all shards that it still lists. */
   const isReplaced = Effect.fnUntraced(function*(member: string) {
     if (!lacks(member)(SubscriptionRef.getUnsafe(registered))) return false
     const { shards = [] } = (yield* readHostedShards).get(member) ?? {}

@@ -4,7 +4,7 @@ import { Lease } from "@effect-gossip/lease/Lease"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Schedule from "effect/Schedule"
-import { formerRunnerOf, RunnerInfo } from "../../runnerInfo.ts"
+import { announcedRunnerOf, RunnerInfo } from "../../runnerInfo.ts"
 import { machinePrefix } from "./runnerLease.ts"
 
 /** The time between two attempts to read the leases, and the longest time for which `list` waits for a read. */
@@ -47,7 +47,7 @@ export const make = Effect.gen(function*() {
   return {
     list: Effect.map(
       Effect.andThen(refresh, membership.knownMembers),
-      (members) => members.filter(isRunner).flatMap((member) => formerRunnerOf(info, member) ?? [])
+      (members) => members.filter(isRunner).flatMap((member) => announcedRunnerOf(info, member) ?? [])
     )
   }
 })
