@@ -79,20 +79,21 @@ const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
   const added = [...found.keys()].filter((key) => !read.has(key))
   const hasTrace = [...written.keys()].some((key) => !intended.has(key)) || added.some((key) => written.has(key))
   if (added.length > 0 && !hasTrace) return true
-  const keys = new Set([...written.keys(), ...[...found.keys()].filter((key) => read.has(key))])
-  return [...keys].some((key) => overwrites(mapVersions(maps, (map) => map.get(key))))
+  // Check each element that the operation writes or removes, except for added ones that it drops, as allowed above.
+  const keptByOthers = [...found.keys()].filter((key) => read.has(key))
+  const keysToCheck = new Set([...written.keys(), ...keptByOthers])
+  return [...keysToCheck].some((key) => overwrites(mapVersions(maps, (map) => map.get(key))))
 }
 
+const byIndexAndValue = (element: unknown, index: number) => `${index} ${formatJson(element)}`
+const byValue = (element: unknown) => formatJson(element)
+const byIndex = (_: unknown, index: number) => String(index)
+
 /**
- * Returns for each element of `after` its index in `before`. Two elements match if they are equal, or else if they have
- * the same index.
+ * Returns for each element of `after` its index in `before`. It first matches the unchanged elements, then those that
+ * have moved, and last those that have changed in place.
  */
-const match = (before: List, after: List) =>
-  matchElements(before, after, [
-    (element, index) => `${index} ${formatJson(element)}`,
-    (element) => formatJson(element),
-    (_, index) => String(index)
-  ])
+const match = (before: List, after: List) => matchElements(before, after, [byIndexAndValue, byValue, byIndex])
 
 /** Returns each element of `after` with its former version, if it has one. */
 const elementChanges = (before: List, after: List): ReadonlyArray<Transition> =>
@@ -115,6 +116,9 @@ const overwritesElement = (planned: Transition, actual: Transition): boolean => 
  *
  * If the operation changes the same number of elements in both lists, these changes are paired in order. Otherwise,
  * `match` pairs the elements of the two results.
+ *
+ * For example, the timer has read `[1, 7]`, intends `[2, 7]`, finds `[5, 8]`, and writes `[2, 8]`. The change from 1
+ * to 2 is paired with the change from 5 to 2. This is an overwrite, because the result shows no trace of the 5.
  */
 const overwritesByPlace = ({ found, intended, read, written }: Versions<List>): boolean => {
   const planned = elementChanges(read, intended)
