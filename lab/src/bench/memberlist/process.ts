@@ -11,7 +11,14 @@ import { cpuMillis } from "../../shared/usage.ts"
 import type { Spread } from "./cluster.ts"
 import { countSentBytes } from "./sentBytes.ts"
 
-class Messages extends Topic.Service<Messages>()("Messages", { payload: Schema.String }) {}
+const spread = process.env["SPREAD"] as Spread
+
+class Messages extends Topic.Service<Messages>()("Messages", {
+  payload: Schema.String,
+  // Nothing repairs a loss in the set-up `gossip`, so its topic keeps no order, like memberlist. Otherwise the origin's
+  // next message would wait for the lost one, and would count as incomplete too.
+  ordered: spread !== "gossip"
+}) {}
 
 const sentBytes = countSentBytes()
 
@@ -62,7 +69,7 @@ const nodes = {
 
 program.pipe(
   Effect.scoped,
-  Effect.provide(Messages.layer.pipe(Gossip.provideNode(nodes[process.env["SPREAD"] as Spread]))),
+  Effect.provide(Messages.layer.pipe(Gossip.provideNode(nodes[spread]))),
   Effect.provideService(References.MinimumLogLevel, "Error"),
   NodeRuntime.runMain
 )
