@@ -49,7 +49,7 @@ export const checkModuleComments = (installed: string) =>
   Effect.sync(() => {
     const modules = Fs.globSync("*/src/**/*.ts", { cwd: installed }).filter((source) => /\/[A-Z]\w*\.ts$/.test(source))
     Assert.ok(modules.length > 0, `Found no public module in ${installed}`)
-    const firstComment = (file: string) => read(installed, file).split("*/")[0]
+    const firstComment = (file: string) => /\/\*\*.*?\*\//su.exec(read(installed, file))?.[0]
     const lacking = modules.filter((source) => firstComment(source) !== firstComment(typingsOf(source)))
     Assert.deepEqual(lacking, [], "Add an empty line after the first comment of these modules")
   })
