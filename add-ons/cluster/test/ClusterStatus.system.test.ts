@@ -89,8 +89,8 @@ it("a runner that is cut off logs the loss of its shards once, and their return 
       yield* sim.advance("15 seconds")
       const own = lines.filter((line) => !line.includes("Shard lock storage"))
       assert.isAtMost(own.length, 4, own.join("\n"))
-      // The line names the first call that meets the outage. With this seed, that call is a write.
-      assert.match(own[0]!, /the operation compareAndSet of the lease store failed/)
+      // The line names the first call that meets the outage. With this seed, that call is a read.
+      assert.match(own[0]!, /the operation list of the lease store failed/)
       assert.match(own[1]!, /this runner stops its entities: the leases of this runner were not extended in time/)
       assert.notMatch(own.slice(2).join("\n"), /cause=|stops its entities|shards again/)
       const { problems } = yield* observe(sim)
