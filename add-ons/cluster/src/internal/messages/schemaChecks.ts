@@ -4,7 +4,7 @@
  * The check runs when the layer or the client of the entity is built. It cannot wait for the first encoding, because a
  * reply is encoded only after its handler has run, and not at all if the caller is in the same process.
  */
-import { checkRpcSchemas } from "@effect-gossip/core/AddOn"
+import { checkRpcSchemas } from "@effect-gossip/core/MemberRpc"
 import type * as Entity from "effect/cluster/Entity"
 import type { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
