@@ -81,7 +81,8 @@ export const testRemedies = (
 
   /** Returns the names in backticks that the reader of this text cannot reach. A template literal escapes its backticks. */
   const unreachableIn = (text: string): Array<string> => {
-    const names = matches(text, /`(effect-gossip \w+|[\w./-]+)(?: NAME| \$\{name\})?\\?`/g)
+    const withPlaceholders = text.replaceAll(/(?<=`effect-gossip \w+ )\$\{\w+\}/g, "NAME")
+    const names = matches(withPlaceholders, /`(effect-gossip \w+|[\w./-]+)(?: NAME)?\\?`/g)
     const ofOwners = names.flatMap((name) => owned[name] ?? ownedInLibrary[name] ?? [])
     return names.filter((name) => !reachable.has(name) && !ofOwners.includes(name))
   }
