@@ -8,7 +8,6 @@
 import { describeError, printableError } from "@effect-gossip/core/AddOn"
 import type * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import type { WakeTime } from "./wakeTime.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -98,7 +97,7 @@ export interface Write {
    * The time of the earliest timer, in milliseconds since 1970 by the runner's clock. It is -1 for a timer that is due
    * at once, and `null` if the entity has no timer.
    */
-  readonly wake: WakeTime
+  readonly wake: number | null
   /** New events, with distinct positions above `trim`. Each replaces a stored event with the same position. */
   readonly events: ReadonlyArray<StoredEvent>
   /**
@@ -124,7 +123,7 @@ export interface Write {
 export interface Due {
   readonly key: string
   /** The `wake` of the last write. */
-  readonly wake: NonNullable<WakeTime>
+  readonly wake: number
 }
 
 /**
@@ -171,7 +170,7 @@ export interface Summary {
   /** The length of `value` in bytes of UTF-8, or 0. */
   readonly size: number
   /** The `wake` of the last write, or `null` before the first write. */
-  readonly wake: WakeTime
+  readonly wake: number | null
   readonly isEmpty: boolean
 }
 
