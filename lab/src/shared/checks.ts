@@ -12,7 +12,7 @@ import { Console, Effect, Record, Runtime, Schema } from "effect"
 import { format, round } from "./statistics.ts"
 import { type Formatted, table } from "./table.ts"
 
-/** Says what a command is doing. The line goes to stderr, so that stdout has only the result. */
+/** Reports a command's progress. The line goes to stderr, so that stdout has only the result. */
 export const progress = (text: string): Effect.Effect<void> => Console.error(text)
 
 /**
