@@ -3,7 +3,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
+import { logTo } from "../../../packages/core/test/support/logs.ts"
 import { maxKeys } from "../commands.ts"
 import { Election, endpoint } from "../election.ts"
 import { firstClaims, names } from "../slots.ts"
@@ -116,11 +116,10 @@ it.simulation(
 )
 
 const errors: Array<string> = []
-const Errors = Logger.layer([Logger.make(({ message }) => errors.push(String(message)))])
 
 it.simulation("a pair that has lost all its keys starts empty, and logs an error", {
   ...cluster,
-  layer: Layer.provide(cluster.layer, Errors),
+  layer: Layer.provide(cluster.layer, logTo(errors)),
   minimumLogLevel: "Error"
 }, (sim) =>
   Effect.gen(function*() {

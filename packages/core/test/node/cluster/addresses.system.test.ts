@@ -10,10 +10,10 @@ import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Logger from "effect/Logger"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
+import { logTo } from "../../support/logs.ts"
 
 class Alerts extends Topic.Service<Alerts>()("test/Alerts", { payload: Schema.String }) {}
 
@@ -159,18 +159,15 @@ describe("a node that cannot be reached at its advertised address", () => {
   })
 
   it("the log contains one warning that names the reason", () => {
-    const lines: Array<string> = []
-    const logger = Logger.make(({ logLevel, message }) => {
-      const line = String(message)
-      if (logLevel === "Warn" && /advertises|no datagram/.test(line)) lines.push(line)
-    })
+    const warnings: Array<string> = []
     Simulation.runSync({
       nodes: 3,
       seed: 1,
       addresses: (name) => name === "n2" ? ["IPv4"] : ["IPv6", "IPv4"],
-      parts: Logger.layer([logger]) as Layer.Layer<never>,
+      parts: logTo(warnings, "Warn"),
       minimumLogLevel: "Warn"
     }, (sim) => sim.advance("3 minutes"))
+    const lines = warnings.filter((line) => /advertises|no datagram/.test(line))
     assert.strictEqual(lines.length, 1, lines.join("\n"))
     assert.match(lines[0]!, /^n[01] advertises \[fd00::[12]\]:7946, which this node cannot reach/)
   })
