@@ -92,7 +92,11 @@ export const makeMemory: Effect.Effect<LeaseStore["Service"]> = Effect.sync(() =
         entries.set(key, { key, value, version })
         return Option.some(version)
       }),
-    delete: (key, expected) => Effect.sync(() => entries.get(key)?.version === expected && entries.delete(key))
+    delete: (key, expected) =>
+      Effect.sync(() => {
+        if (entries.get(key)?.version !== expected) return false
+        return entries.delete(key)
+      })
   })
 })
 
@@ -103,6 +107,6 @@ export const makeMemory: Effect.Effect<LeaseStore["Service"]> = Effect.sync(() =
  * @since 0.1.0
  */
 export const layerMemory: Layer.Layer<LeaseStore> =
-  // Unlike other parts, this layer never warns that it is unused. A test provides it outside its nodes, and may let any
-  // time pass before it starts them.
+  // Unlike the layers of the other stores, this layer never warns that no node uses it. A test provides it outside its
+  // nodes, and may let any time pass before it starts them.
   Layer.effect(LeaseStore, makeMemory)

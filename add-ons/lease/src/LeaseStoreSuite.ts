@@ -4,8 +4,8 @@
  *
  * **Gotchas**
  *
- * This module needs `@effect-gossip/testkit`, `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
- * `@effect-gossip/lease` does not export it. Import it by its full path.
+ * This module needs `@effect-gossip/testkit`, `vitest` and `@effect/vitest`, which are optional peer dependencies.
+ * For that reason the index of `@effect-gossip/lease` does not export it. Import it by its full path.
  *
  * **Example** (Testing a store)
  *
@@ -70,7 +70,8 @@ export const suite = <E, E2>(
       it.live(title, () =>
         Effect.gen(function*() {
           const layer = yield* storage
-          yield* Effect.fnUntraced(run)(...yield* Effect.all([open(layer), open(layer)], together))
+          const stores = yield* Effect.all([open(layer), open(layer)], together)
+          yield* Effect.fnUntraced(run)(...stores)
         }))
     }
     for (const [title, run] of Object.entries(leaseCases)) {
@@ -78,7 +79,8 @@ export const suite = <E, E2>(
         Effect.gen(function*() {
           const layer = yield* storage
           const start = (index: 0 | 1 | 2) => Effect.flatMap(open(layer), (store) => Nodes.start(index, store))
-          yield* Effect.fnUntraced(run)(...yield* Effect.all([start(0), start(1), start(2)], together))
+          const nodes = yield* Effect.all([start(0), start(1), start(2)], together)
+          yield* Effect.fnUntraced(run)(...nodes)
         }).pipe(Effect.scoped, Effect.provide(Network)))
     }
   })

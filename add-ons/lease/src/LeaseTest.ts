@@ -24,6 +24,7 @@ import * as Layer from "effect/Layer"
 import * as Lease from "./Lease.ts"
 import { LeaseStore, makeMemory } from "./LeaseStore.ts"
 
+/** Gives one node its view of the shared store. Each call passes a simulated link, which a fault can break. */
 const connect = Effect.gen(function*() {
   const records = yield* LeaseStore
   const link = yield* SimulatedStore.link("leases")
@@ -69,22 +70,24 @@ export const layer = (options?: Lease.Options) => Layer.provideMerge(Lease.layer
 export const oneHolder: Invariant.Invariant<Lease.Lease> = Invariant.watching(
   "a lease has one holder",
   (simulation) => {
-    const last = new Map<string, { readonly token: number; readonly holder: string }>()
+    const lastGrants = new Map<string, { readonly token: number; readonly holder: string }>()
     return Effect.succeed(Effect.gen(function*() {
       const holders = new Map<string, string>()
       for (const name of simulation.running()) {
         const holder = `process ${simulation.lifeOf(name)} of ${name}`
-        for (const lease of yield* simulation.peek(name, Lease.Lease.use(({ held }) => held))) {
+        const leases = yield* simulation.peek(name, Lease.Lease.use(({ held }) => held))
+        for (const lease of leases) {
           const other = holders.get(lease.name)
           if (other !== undefined) return yield* Effect.fail(`${other} and ${holder} hold the lease ${lease.name}`)
           holders.set(lease.name, holder)
-          const former = last.get(lease.name)
-          if (former !== undefined && former.holder !== holder && former.token >= lease.token) {
+          const former = lastGrants.get(lease.name)
+          const isNewHolder = former !== undefined && former.holder !== holder
+          if (isNewHolder && former.token >= lease.token) {
             return yield* Effect.fail(
               `${holder} has the fencing token ${lease.token} for ${lease.name}, after ${former.holder} had ${former.token}`
             )
           }
-          last.set(lease.name, { token: lease.token, holder })
+          lastGrants.set(lease.name, { token: lease.token, holder })
         }
       }
     }))

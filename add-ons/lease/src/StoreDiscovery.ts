@@ -1,6 +1,9 @@
 /**
  * A `Discovery` that lists the running nodes in a `LeaseStore`. The program does not have to use leases.
  *
+ * Each node keeps its address in a record, and renews that record once a second. A record that stops changing is
+ * stale: the other nodes leave it out of their lookups, and delete it unless it belongs to a member.
+ *
  * **Example** (Nodes that share only a database)
  *
  * ```ts import.meta.vitest check
@@ -56,6 +59,7 @@ const concurrency = 8
 
 const NodeRecord = Schema.fromJsonString(Schema.Struct({
   address: Address,
+  /** Counts the renewals, so that each one writes a different value. */
   renewal: Schema.Int,
   /** The name of the node. It is present from the first time that the node is ready, until the node leaves. */
   ready: Schema.optionalKey(NodeId)
@@ -77,9 +81,17 @@ const decodeAll = (entries: ReadonlyArray<Entry>): ReadonlyArray<Decoded> =>
     .map(({ key, value, version }) => ({ key, value, version, node: Option.getOrUndefined(decode(value)) }))
     .filter(({ node, value }) => node !== undefined || value === "")
 
+interface WatchedRecord {
+  readonly version: string
+  /** Whether this node has seen the record change, and not only seen that it exists. */
+  readonly isRenewed: boolean
+  /** The number of this node's successful renewals in a row since it first saw this version. */
+  age: number
+}
+
 /** Finds the records that nobody renews. */
 class Staleness {
-  #records = new Map<string, { readonly version: string; readonly isRenewed: boolean; age: number }>()
+  #records = new Map<string, WatchedRecord>()
   #lastRequested = 0
   #lastObserved = 0
 
@@ -104,7 +116,7 @@ class Staleness {
    * Counts a renewal of this node's record. A failed renewal resets all ages to 0, because the other nodes may not have
    * reached the store either.
    */
-  renewed(hasSucceeded: boolean): void {
+  countOwnRenewal({ hasSucceeded }: { readonly hasSucceeded: boolean }): void {
     for (const record of this.#records.values()) record.age = hasSucceeded ? record.age + 1 : 0
   }
 
@@ -138,13 +150,18 @@ const findAbandoned = (entries: ReadonlyArray<Decoded>, staleness: Staleness, se
  */
 const ownRecord = Effect.fnUntraced(function*(store: LeaseStore["Service"], address: Address, self?: Self) {
   const key = prefix + (yield* randomId)
+  /** The version that the next write expects. If it is `undefined`, that write tries to create the record. */
   let version: string | undefined
   let renewal = 0
   const reload = Effect.map(store.read(key), (entry) => {
     version = Option.getOrUndefined(entry)?.version
     return version
   })
-  const nextValue = () => encode({ address, renewal: renewal++, ...self?.hasBeenReady() && { ready: self.name } })
+  const nextValue = () => {
+    const record = { address, renewal }
+    renewal++
+    return encode(self?.hasBeenReady() ? { ...record, ready: self.name } : record)
+  }
   const write = Effect.suspend(() => store.compareAndSet(key, version, nextValue())).pipe(
     Effect.map((written) => {
       version = Option.getOrUndefined(written)
@@ -160,6 +177,7 @@ const ownRecord = Effect.fnUntraced(function*(store: LeaseStore["Service"], addr
   yield* Effect.addFinalizer(() =>
     Effect.ignore(withinAtStop(interval, Effect.repeat(remove, { until: (isGone) => isGone })))
   )
+  // After a conflict, read the current version, and write again.
   const renew: Effect.Effect<void, LeaseError<LeaseStoreFailed>> = Effect.flatMap(
     write,
     (written) => written === undefined ? Effect.andThen(reload, renew) : Effect.void
@@ -192,36 +210,38 @@ const readOthers = Effect.fnUntraced(
   }
 )
 
-const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], address: Address, self?: Self) {
-  const store = withDeadline(unlimited, timeout)
-  const warn = yield* makeWarn({ address })
-  const record = yield* ownRecord(store, address, self)
-  const staleness = new Staleness()
-  const firstRenewalEnded = Latch.makeUnsafe()
-  let failure: LeaseError<LeaseStoreFailed> | undefined
+const register = Effect.fnUntraced(
+  function*(storeWithoutDeadline: LeaseStore["Service"], address: Address, self?: Self) {
+    const store = withDeadline(storeWithoutDeadline, timeout)
+    const warn = yield* makeWarn({ address })
+    const record = yield* ownRecord(store, address, self)
+    const staleness = new Staleness()
+    const firstRenewalEnded = Latch.makeUnsafe()
+    let failure: LeaseError<LeaseStoreFailed> | undefined
 
-  const renew = Effect.gen(function*() {
-    failure = yield* Effect.match(record.renew, { onFailure: (error) => error, onSuccess: () => undefined })
-    if (failure !== undefined) warn("register", `new nodes may not find this node: ${failure.message}`)
-    staleness.renewed(failure === undefined)
-    yield* firstRenewalEnded.open
-  })
-  yield* Effect.forkScoped(Effect.forever(Effect.all([renew, Effect.sleep(interval)], { concurrency: 2 })))
+    const renew = Effect.gen(function*() {
+      failure = yield* Effect.match(record.renew, { onFailure: (error) => error, onSuccess: () => undefined })
+      if (failure !== undefined) warn("register", `new nodes may not find this node: ${failure.message}`)
+      staleness.countOwnRenewal({ hasSucceeded: failure === undefined })
+      yield* firstRenewalEnded.open
+    })
+    yield* Effect.forkScoped(Effect.forever(Effect.all([renew, Effect.sleep(interval)], { concurrency: 2 })))
 
-  const others = Effect.gen(function*() {
-    // Wait for this node's first write before reading. If two nodes start together, at least one then sees the other.
-    yield* firstRenewalEnded.await
-    if (failure !== undefined) return yield* failure
-    return yield* readOthers(store, record.key, staleness, self)
-  })
-  return {
-    lookup: Effect.map(others, (nodes) => nodes.map(({ address }) => address)),
-    readyNodes: Effect.map(
-      others,
-      (nodes) => nodes.flatMap(({ address, isRenewed, ready: name }) => name ? [{ name, address, isRenewed }] : [])
-    )
-  } satisfies Registration
-})
+    const others = Effect.gen(function*() {
+      // Wait for this node's first write before reading. If two nodes start together, at least one then sees the other.
+      yield* firstRenewalEnded.await
+      if (failure !== undefined) return yield* failure
+      return yield* readOthers(store, record.key, staleness, self)
+    })
+    return {
+      lookup: Effect.map(others, (nodes) => nodes.map(({ address }) => address)),
+      readyNodes: Effect.map(
+        others,
+        (nodes) => nodes.flatMap(({ address, isRenewed, ready: name }) => name ? [{ name, address, isRenewed }] : [])
+      )
+    } satisfies Registration
+  }
+)
 
 /**
  * Makes the service of {@link layer}.

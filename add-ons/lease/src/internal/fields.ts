@@ -4,9 +4,6 @@ import * as Schema from "effect/Schema"
 
 export const NodeId = Gossip.Options.fields.name
 
-/** The name of a cluster has the same limits as that of a node. */
-export const ClusterName = NodeId
-
 export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 2 ** 32 - 1 }))
 
 /** A whole number that fits into 48 bits, such as a time in milliseconds or a fencing token. */

@@ -6,7 +6,7 @@ import type { LeaseError, LeaseStoreFailed } from "../errors.ts"
 import type { LeaseStore } from "../LeaseStore.ts"
 
 export interface NodeLeases {
-  /** Absent on other nodes. The error `NoLeaseStore` chooses its advice by this field. */
+  /** Absent if another layer has started the node. The error `NoLeaseStore` chooses its advice by this field. */
   readonly startedBy?: "LeaseNode"
   /** Returns the same store each time. With local discovery, the first run of this effect opens the SQLite file. */
   readonly openStore?: Effect.Effect<LeaseStore["Service"], LeaseError<LeaseStoreFailed> | GossipError<InvalidOption>>
@@ -14,6 +14,7 @@ export interface NodeLeases {
   readonly hasUncheckedTable?: boolean
   /** The lease duration, in milliseconds. */
   readonly duration?: number | undefined
+  /** All fencing tokens of the node are higher than this number. */
   readonly lastToken?: number | undefined
 }
 

@@ -1,10 +1,15 @@
-/** Tells the caller of `Lease.cron`, which never succeeds, when it can stop waiting for a refusal of its job. */
+/**
+ * Tells the caller of `Lease.cron` that its job was accepted.
+ *
+ * `Lease.cron` fails if the lease store has no room for the job, and otherwise runs without end. So its result never
+ * shows that the job was accepted. The API with promises (`add-ons/promises`) waits for this callback instead.
+ */
 import * as Context from "effect/Context"
 import { constVoid } from "effect/Function"
 
 /**
- * `Lease.cron` calls this function when the lease table has a record of the job. It also calls it if the store has
- * failed, because no decision is near then.
+ * `Lease.cron` calls this function once, when the store has a record of the job. It also calls the function if the
+ * store fails, because the caller would otherwise wait for the whole outage.
  */
 export const OnJobAccepted: Context.Reference<() => void> = Context.Reference<() => void>(
   "@effect-gossip/lease/internal/onJobAccepted/OnJobAccepted",

@@ -1,4 +1,7 @@
-/** Gives each node one lease service, however many layers ask for it. */
+/**
+ * Gives each node one lease service, however many layers ask for it. For example, an application builds `Lease.layer`,
+ * and `GossipCluster.layer` builds another one. The first layer starts the service, and the last one to close stops it.
+ */
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import { LocalNode } from "@effect-gossip/core/LocalNode"
 import * as Effect from "effect/Effect"
@@ -25,8 +28,10 @@ const services = new WeakMap<LocalNode["Service"], Shared>()
 const nodeOfService = new WeakMap<Lease["Service"], LocalNode["Service"]>()
 
 /** Returns whether `Lease.layer` has made this service for another node of the same process, as can happen in a test. */
-export const belongsToOtherNode = (lease: Lease["Service"], node: LocalNode["Service"]): boolean =>
-  (nodeOfService.get(lease) ?? node) !== node
+export const belongsToOtherNode = (lease: Lease["Service"], node: LocalNode["Service"]): boolean => {
+  const owner = nodeOfService.get(lease)
+  return owner !== undefined && owner !== node
+}
 
 /** Returns the settings of the service that a node already has. */
 export const runningSettings = (node: LocalNode["Service"]): Settings | undefined => {
@@ -56,9 +61,9 @@ export const oneLeaseService = Effect.fnUntraced(function*<R>(
 ) {
   const node = yield* LocalNode
   const scope = yield* Scope.make()
-  const service = yield* Effect.cached(
-    Effect.provideContext(Scope.provide(make, scope), yield* Effect.context<Exclude<R, Scope.Scope>>())
-  )
+  const context = yield* Effect.context<Exclude<R, Scope.Scope>>()
+  // `make` does not run yet. If the node already has a service, `scope` and `service` stay unused.
+  const service = yield* Effect.cached(Effect.provideContext(Scope.provide(make, scope), context))
   const enter: Effect.Effect<Shared> = Effect.suspend(() => {
     const existing = services.get(node)
     if (existing?.state === "Closing") return Effect.andThen(existing.closed.await, enter)

@@ -39,6 +39,10 @@ export class JobCall {
     this.name = name
   }
 
+  isRunning(): boolean {
+    return !this.idle.isOpen()
+  }
+
   /** Aborts the signal. Only the first reason counts. */
   abort(reason: string): Effect.Effect<void> {
     return Effect.sync(() => {
@@ -63,8 +67,9 @@ const describeOverdue = (name: string, leaveTimeout: number): string =>
 export const make = Effect.gen(function*() {
   const node = yield* LocalNode
   const { leaveTimeout } = yield* Lifecycle
-  // The jobs share one budget, because the layers of an application stop their jobs one after another. The handoffs of
-  // data have a budget of their own. Otherwise one job that hangs would leave them no time, and data could be lost.
+  // All jobs together get `leaveTimeout`, because the layers of an application stop their jobs one after another. A
+  // leaving node also hands its data to other nodes, and has a separate time budget for that. Otherwise one job that
+  // hangs would leave no time for the handoff, and data could be lost.
   const inBudget = makeTimeBudget(yield* Clock.Clock, leaveTimeout)
   const keepers = new Map<JobCall, Fiber.Fiber<unknown, unknown>>()
 
@@ -73,11 +78,12 @@ export const make = Effect.gen(function*() {
     if (keeper === undefined || call.isOverdue) return
     yield* call.abort(reason)
     keeper.interruptUnsafe()
-    if (!call.idle.isOpen()) yield* inBudget(call.idle.await)
-    if (call.idle.isOpen()) {
+    if (call.isRunning()) yield* inBudget(call.idle.await)
+    if (!call.isRunning()) {
       // Wait for the release of the lease, which has its own time limit.
       yield* Fiber.await(keeper)
     } else if (!call.isOverdue) {
+      // The caller and `stopAll` can both wait for the same job. Only the first of them logs the error.
       call.isOverdue = true
       yield* Effect.annotateLogs(Effect.logError(describeOverdue(call.name, leaveTimeout)), { node: node.id })
     }
@@ -106,7 +112,7 @@ export const make = Effect.gen(function*() {
       yield* Effect.forEach([...keepers.keys()], (call) => stop(call, "the node shuts down"), {
         concurrency: "unbounded"
       })
-      return [...keepers.keys()].filter(({ idle }) => !idle.isOpen()).map(({ name }) => name)
+      return [...keepers.keys()].filter((call) => call.isRunning()).map(({ name }) => name)
     })
   }
 })

@@ -1,4 +1,7 @@
-/** The record of one scheduled job, as the holder of its lease sees it. `lastRun.ts` defines the content. */
+/**
+ * The record of one scheduled job, as the holder of its lease sees it. The record says which runs have finished, and
+ * which attempt has started (see `lastRun.ts`). It is stored in the lease table, which all nodes share.
+ */
 import * as Effect from "effect/Effect"
 import type { StoreClient } from "../store/storeClient.ts"
 import { isNewer, type LastRun } from "./lastRun.ts"
@@ -38,7 +41,7 @@ export class JobRecord {
     return Effect.gen({ self: this }, function*() {
       const before = this.#versions.stored
       this.saveLater(record)
-      const stored = yield* this.#lastRuns.exchange(this.#name)
+      const stored = yield* this.#lastRuns.flushAndRead(this.#name)
       const isSuperseded = stored !== undefined && isNewer(stored, before) && isNewer(stored, record)
       this.#versions = { stored, last: isSuperseded ? stored : record }
       return isSuperseded ? "Superseded" : "Saved"

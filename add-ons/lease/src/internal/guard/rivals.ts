@@ -31,7 +31,7 @@ interface ActiveRival {
 /** The reason why this node must not take leases yet. */
 export type Obstacle =
   | ActiveRival
-  | { readonly _tag: "StartingRival"; readonly reason: string; readonly hasPriority: boolean }
+  | { readonly _tag: "StartingRival"; readonly reason: string; readonly rivalHasPriority: boolean }
   | { readonly _tag: "NoAnswer"; readonly reason: string }
   | { readonly _tag: "NotJoined"; readonly reason: string }
 
@@ -42,12 +42,13 @@ export const mustWait = (obstacle: Obstacle): boolean => {
     case "NotJoined":
       return true
     case "StartingRival":
-      return obstacle.hasPriority
+      return obstacle.rivalHasPriority
     case "NoAnswer":
       return false
   }
 }
 
+/** This node. `source` is the text that names its store. */
 export type Self = Pick<Claim, "address" | "source">
 
 export const isActive = (answer: Answer): boolean => claimOf(answer)?.state === "Active"
@@ -84,11 +85,18 @@ export class Rivals {
     }
     if (rivals.length > 0) {
       const isFirst = rivals.every((rival) => rankOf(this.#self) < rankOf(rival))
-      return { _tag: "StartingRival", hasPriority: !isFirst, reason: rivals[0]!.reason }
+      return { _tag: "StartingRival", rivalHasPriority: !isFirst, reason: rivals[0]!.reason }
     }
-    const unanswered = [...answers].find(([at, { _tag }]) =>
-      _tag === "TimedOut" && (this.known.includes(at) || mustAnswer(at))
-    )
+    return this.#checkMissingAnswers(answers, mustAnswer)
+  }
+
+  /** Returns an obstacle if a possible rival has not answered, but only in `maxUnansweredChecks` checks. */
+  #checkMissingAnswers(
+    answers: ReadonlyMap<Address, Answer>,
+    mustAnswer: (address: Address) => boolean
+  ): Obstacle | undefined {
+    const mayBeRival = (at: Address) => this.known.includes(at) || mustAnswer(at)
+    const unanswered = [...answers].find(([at, answer]) => answer._tag === "TimedOut" && mayBeRival(at))
     if (unanswered === undefined) return undefined
     this.#unansweredChecks++
     if (this.#unansweredChecks > maxUnansweredChecks) return undefined
@@ -100,7 +108,9 @@ export class Rivals {
     const claim = claimOf(answer)
     if (answer._tag !== "Accepted" || claim === undefined) return undefined
     const { address, source } = this.#self
-    if (claim.state === "Waiting" || claim.address === address || claim.source === source) return undefined
+    const isOwnClaim = claim.address === address
+    const usesSameStore = claim.source === source
+    if (claim.state === "Waiting" || isOwnClaim || usesSameStore) return undefined
     return { ...claim, at, reason: `${answer.id} at ${at} uses ${claim.source}, but this node uses ${source}` }
   }
 }

@@ -7,7 +7,7 @@
  * ```text
  * starting node                              seed or member
  *   publishes (store A, Checking)
- *   queryNodeInfo                            ->
+ *   queryNodeInfo                      ->
  *                                      <-    claim (store A, Active)
  *   publishes (store A, Active), and takes leases
  * ```
@@ -72,18 +72,20 @@ const collectClaims = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>
     return askInWaves(others, ask, isActive)
   }
   const hasActive = () => [...answers.values()].some(isActive)
-  const members = Effect.suspend(() =>
+  const sampleMembers = Effect.suspend(() =>
     Random.shuffle(Array.from({ length: node.members.size }, (_, index) => node.members.at(index)))
   ).pipe(
     Effect.map((peers) => peers.slice(0, maxAddresses).map(({ address }) => address))
   )
 
   yield* askAll(rivals)
-  const seeds = yield* (yield* Lifecycle).resolveSeeds(answerTimeout)
-  yield* askAll([...yield* members, ...seeds.slice(0, maxAddresses)])
+  const lifecycle = yield* Lifecycle
+  const seeds = yield* lifecycle.resolveSeeds(answerTimeout)
+  const members = yield* sampleMembers
+  yield* askAll([...members, ...seeds.slice(0, maxAddresses)])
   // Look at the members again, because this node may have joined the cluster in the meantime.
   const hadMembers = node.members.size > 0
-  if (!hasActive()) yield* askAll(yield* members)
+  if (!hasActive()) yield* askAll(yield* sampleMembers)
   yield* askAll([...answers.values()].flatMap((answer) => claimOf(answer)?.rival ?? []))
   return { answers, hadMembers, hasActive: hasActive() }
 })
@@ -98,11 +100,20 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   if (obstacle !== undefined || hasActive || hadJoined) return obstacle
   // This node has not joined yet, so it may not know all nodes that could be rivals. If the answers show that there is
   // a cluster to join, stay inactive until the join.
-  const isOutside = [...answers.values()].some((answer) =>
-    answer._tag === "Refused" ? answer.isReady : answer._tag === "Accepted" && answer.id !== node.id && !hadMembers
-  )
-  return isOutside ? notJoined : undefined
+  const showsClusterToJoin = (answer: Answer): boolean => {
+    if (answer._tag === "Refused") return answer.isReady
+    const isFromOtherNode = answer._tag === "Accepted" && answer.id !== node.id
+    return isFromOtherNode && !hadMembers
+  }
+  return [...answers.values()].some(showsClusterToJoin) ? notJoined : undefined
 })
+
+/**
+ * Returns the pause between two checks of a node that has been active for `age` milliseconds. With leases of 3 s, the
+ * pause is 500 ms at first, 10 s at the age of 30 s, and at most one minute.
+ */
+const pauseOfActiveNode = (age: number, duration: number): number =>
+  Math.min(yieldWindow, Math.max(duration / 6, age / 3))
 
 /** Repeats the check of an active node at growing intervals, until it finds a rival to which it must yield. */
 const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number, duration: number) {
@@ -115,7 +126,7 @@ const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number
     })
   )
   while (true) {
-    yield* Effect.sleep(Math.min(yieldWindow, Math.max(duration / 6, age() / 3)))
+    yield* Effect.sleep(pauseOfActiveNode(age(), duration))
     // Read this node's age before the rivals report theirs. If two nodes have the same age, each then sees the other as
     // at least as old. So both yield, instead of neither.
     const ownAge = age()
@@ -172,7 +183,7 @@ const startChecks = Effect.fnUntraced(function*(client: StoreClient, duration: n
   const now = () => monotonicMillis(clock)
   const self: Self = {
     address: node.address,
-    // Read the id each time, because it can change after the store has lost the table.
+    // Read the id each time, because it can change after the store has lost its records.
     get source() {
       return `the lease store ${client.storeId()}`
     }
@@ -193,7 +204,8 @@ const startChecks = Effect.fnUntraced(function*(client: StoreClient, duration: n
     yield* active.close
     yield* client.cancelWaits
     state = mustWait(obstacle) ? { _tag: "Waiting", rival: rivals.known[0] } : { _tag: "Checking" }
-    // If this node has just replaced a lost table, the others look like rivals until one of them restores the id.
+    // The id of a store is in one of its records. If the store has lost that record and this node has written a new
+    // one, the others look like rivals until one of them restores the id (see `tableRecovery.ts`).
     const hasLastingRival = obstacle._tag === "ActiveRival" && now() - firstAnswerAt >= duration
     if (!isServing || hasLastingRival) yield* condition.missing(obstacle.reason)
     if (obstacle._tag !== "ActiveRival") return
@@ -206,7 +218,7 @@ const startChecks = Effect.fnUntraced(function*(client: StoreClient, duration: n
 
   const isWaiting = () => state._tag === "Waiting"
 
-  const check = Effect.gen(function*() {
+  const checkForever = Effect.gen(function*() {
     yield* client.firstAnswer
     const firstAnswerAt = now()
     if (!isServing) {
@@ -223,7 +235,8 @@ const startChecks = Effect.fnUntraced(function*(client: StoreClient, duration: n
       }
       if (obstacle === undefined) obstacle = yield* stayActiveUntilRival
       yield* standBack(obstacle, firstAnswerAt)
-      yield* Effect.timeoutOption(obstacle._tag === "NotJoined" ? lifecycle.joined : Effect.never, interval)
+      const earlyWakeUp = obstacle._tag === "NotJoined" ? lifecycle.joined : Effect.never
+      yield* Effect.timeoutOption(earlyWakeUp, interval)
     }
   })
 
@@ -237,7 +250,7 @@ const startChecks = Effect.fnUntraced(function*(client: StoreClient, duration: n
       agreements: [{ kind: wrongLeases.kind, value: self.source, remedy: "Give all nodes the same lease store." }]
     }
   ))
-  yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(check, node.failure)))
+  yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(checkForever, node.failure)))
   return active
 })
 

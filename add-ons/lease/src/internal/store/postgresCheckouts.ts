@@ -53,7 +53,7 @@ const isReadOnly = ({ reason: { cause } }: SqlError) =>
   Predicate.hasProperty(cause, "code") && cause.code === readOnlyTransaction
 
 const message = "the connection leads to a former database server"
-const lost = Effect.fail(new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) }))
+const failAsLost = Effect.fail(new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) }))
 
 /** Marks a connection for eviction at the end of its current use. */
 export const invalidate = (checkout: Checkout) => {
@@ -64,6 +64,7 @@ interface Options {
   readonly now: () => number
   /** The timeout for a trivial statement, in milliseconds. */
   readonly probeTimeout: number
+  /** Asks `postgresPool.ts` to check which server each idle connection leads to. */
   readonly requestInspection: () => void
 }
 
@@ -93,10 +94,10 @@ export const watchConnections = (sql: SqlClient, { now, probeTimeout, requestIns
    */
   const watch = <A>(checkout: Checkout, statement: Effect.Effect<A, SqlError>) =>
     Effect.uninterruptibleMask(Effect.fnUntraced(function*(restore) {
-      if (checkout.state === "Lost") return yield* lost
+      if (checkout.state === "Lost") return yield* failAsLost
       const result = Deferred.makeUnsafe<A, SqlError>()
       const abort = () => {
-        Deferred.doneUnsafe(result, lost)
+        Deferred.doneUnsafe(result, failAsLost)
       }
       const entry = { checkout, sentAt: now(), abort }
       pending.add(entry)
@@ -119,7 +120,7 @@ export const watchConnections = (sql: SqlClient, { now, probeTimeout, requestIns
    * Sends `BEGIN`, so that the driver closes the connection when it is released. If the server answers, the connection
    * has an open transaction. If not, it has an unfinished statement. The driver closes it in both cases.
    */
-  const discard = Effect.fnUntraced(function*(connection: Connection) {
+  const prepareEviction = Effect.fnUntraced(function*(connection: Connection) {
     const begin = yield* Effect.forkDetach(connection.executeValuesUnprepared("BEGIN", []), { startImmediately: true })
     const answer = yield* Effect.timeoutOption(Fiber.await(begin), cancelTimeout)
     if (answer._tag === "None") requestInspection()
@@ -129,18 +130,20 @@ export const watchConnections = (sql: SqlClient, { now, probeTimeout, requestIns
   const checkOut = Effect.gen(function*() {
     const reservation = Scope.makeUnsafe()
     const release = Scope.close(reservation, Exit.void)
-    let end = release
-    yield* Effect.addFinalizer(() => end)
+    // Add the finalizer before the wait for a connection, so that an interruption cannot leak one. The finalizer is
+    // replaced below, when there is a connection that may need an eviction.
+    let finalizer = release
+    yield* Effect.addFinalizer(() => finalizer)
     const connection = yield* Scope.provide(sql.reserve, reservation)
     const checkout: Checkout = { since: now(), state: "Usable" }
-    // Evict the connection in a separate fiber, so that an interrupted caller does not have to wait for `discard`. That
-    // wait cannot be skipped: if the connection closed at once, the server would never get the request to cancel the
-    // interrupted statement.
-    const close = Effect.flatMap(
-      Effect.forkDetach(Effect.ensuring(discard(connection), release), { startImmediately: true }),
+    // Evict the connection in a separate fiber, so that an interrupted caller does not have to wait for
+    // `prepareEviction`. That wait cannot be skipped: if the connection closed at once, the server would never get the
+    // request to cancel the interrupted statement.
+    const evict = Effect.flatMap(
+      Effect.forkDetach(Effect.ensuring(prepareEviction(connection), release), { startImmediately: true }),
       (fiber) => Effect.interruptible(Fiber.join(fiber))
     )
-    end = Effect.suspend(() => checkout.state === "Usable" ? release : close)
+    finalizer = Effect.suspend(() => checkout.state === "Usable" ? release : evict)
     const watched: Connection = {
       execute: (...args) => watch(checkout, connection.execute(...args)),
       executeRaw: (...args) => watch(checkout, connection.executeRaw(...args)),

@@ -42,10 +42,14 @@ export const make: (
   client: SqlClient.SqlClient,
   options: { readonly probeTimeout: number }
 ) => Effect.Effect<SqlClient.SqlClient, never, Scope.Scope> = Effect.fnUntraced(function*(client, { probeTimeout }) {
-  if (client.driver !== "pg" || !(yield* PostgresPool.isPool(client))) return client
+  if (client.driver !== "pg") return client
+  const isPool = yield* PostgresPool.isPool(client)
+  if (!isPool) return client
   const sql = client.withoutTransforms()
   const pool = yield* PostgresPool.make(client, probeTimeout)
-  const permits = yield* Semaphore.make(Math.max(1, (yield* PostgresPool.statsOf(client)).max - spareConnections))
+  const { max: poolSize } = yield* PostgresPool.statsOf(client)
+  const permits = yield* Semaphore.make(Math.max(1, poolSize - spareConnections))
+  // `SqlClient.make` needs a compiler of statements. This one passes the work to the application's client.
   const compiler: Compiler = {
     dialect: "pg",
     compile: (statement) => sql`${statement}`.compile(),
@@ -53,7 +57,7 @@ export const make: (
       return compiler
     }
   }
-  const own = yield* SqlClient.make({
+  const failoverClient = yield* SqlClient.make({
     driver: client.driver,
     compiler,
     acquirer: Effect.andThen(permits.takeScoped(1), pool.connectCurrent),
@@ -62,16 +66,19 @@ export const make: (
     spanAttributes: []
   }).pipe(Effect.provideServiceEffect(Reactivity.Reactivity, Reactivity.make))
 
-  const { withTransaction } = own
+  const { withTransaction } = failoverClient
   /** Whether the fiber is in a transaction that the application's client has started, and not this client. */
-  const isForeign = Effect.map(
+  const isInForeignTransaction = Effect.map(
     Effect.serviceOption(client.transactionService),
     Option.exists(([connection]) => pool.stateOf(connection) === undefined)
   )
   const overrides: Pick<SqlClient.SqlClient, "reserve" | "withTransaction"> = {
     reserve: pool.connectIdentified,
     withTransaction: (effect) =>
-      Effect.flatMap(isForeign, (isForeign) => isForeign ? client.withTransaction(effect) : withTransaction(effect))
+      Effect.flatMap(
+        isInForeignTransaction,
+        (isForeign) => isForeign ? client.withTransaction(effect) : withTransaction(effect)
+      )
   }
-  return Object.assign(own, overrides)
+  return Object.assign(failoverClient, overrides)
 })

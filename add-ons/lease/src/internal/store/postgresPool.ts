@@ -44,9 +44,15 @@ const isPrimary = (role: Role): boolean => role === "Primary" || role === "NewPr
 export const statsOf = (sql: Client): Effect.Effect<Stats> =>
   sql.poolStats ?? Effect.succeed({ idle: 0, used: 1, min: 1, max: 1 })
 
-/** Whether the client opens a new connection after one has closed. `PgClient.makeClient` does not. */
+/**
+ * Whether the client opens a new connection after one has closed. `PgClient.makeClient` does not. It reports exactly
+ * one connection, so only the option `maxConnections` tells it from a pool of that size.
+ */
 export const isPool = (sql: Client): Effect.Effect<boolean> =>
-  Effect.map(statsOf(sql), ({ max, min }) => max > 1 || min === 0 || sql.config?.maxConnections === 1)
+  Effect.map(statsOf(sql), ({ max, min }) => {
+    const hasStatsOfPool = max > 1 || min === 0
+    return hasStatsOfPool || sql.config?.maxConnections === 1
+  })
 
 /**
  * Wraps the pool of a client. Until the scope closes, background fibers inspect the pool and abort the statements that
@@ -78,6 +84,7 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
 
   const connect = Effect.map(checkOut, ({ connection }) => connection)
 
+  /** Takes a connection, and checks its server. If that is the former primary, the connection refuses all statements. */
   const connectIdentified = checkOut.pipe(
     Effect.tap((checkedOut) => Effect.ignore(identify(checkedOut))),
     Effect.map(({ connection }) => connection)
@@ -114,8 +121,9 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
    * time, because each connection that does not answer would otherwise cost a caller its whole timeout.
    */
   const inspect = Effect.gen(function*() {
-    if (overdue().length > 0) yield* evictOneIfFull
-    else if (!needsInspection) return
+    const hasOverdueStatement = overdue().length > 0
+    if (!hasOverdueStatement && !needsInspection) return
+    if (hasOverdueStatement) yield* evictOneIfFull
     needsInspection = false
     const startedAt = now()
     // Run one more probe than there are idle connections. The pool then opens a new one, to the current primary.
@@ -132,7 +140,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: numbe
    */
   const abortLost = Effect.sync(() => {
     for (const { abort, checkout } of overdue()) {
-      if (!tracker.mayLeadToFormerServer(checkout.since) || checkout.server === tracker.primary) continue
+      const mayBeLost = tracker.mayLeadToFormerServer(checkout.since) && checkout.server !== tracker.primary
+      if (!mayBeLost) continue
       checkout.state = "Lost"
       abort()
     }

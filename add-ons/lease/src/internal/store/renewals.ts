@@ -38,11 +38,17 @@ export const make = Effect.fnUntraced(function*({ leases, store, timing, warn }:
   }
   const session = yield* StoreSession.make(withDeadline(store, renewalTimeout), leases, timing)
 
-  /** Renews the session, and sleeps until the next renewal is due. `rounds.ts` explains `isStarving`. */
+  /**
+   * Renews the session, and sleeps until the next renewal is due.
+   *
+   * @param isStarving whether this process keeps losing conflicts for the lease table. The session then asks the other
+   * processes to pause their writes
+   */
   const renewAndPause = Effect.fnUntraced(function*(isStarving: () => boolean) {
     const startedAt = now()
     const isRenewed = yield* Effect.catch(session.renew(isStarving()), (error) => Effect.as(warn(error), false))
     hasRenewalFailed = !isRenewed
+    // The session lasts for `duration` from the sending of the renewal, so the part that is used up is the latency.
     if (isRenewed) latency = timing.duration - leases.timeLeft
     yield* firstRenewalEnded.open
     const interval = isRenewed ? times.renewalInterval : times.retryInterval

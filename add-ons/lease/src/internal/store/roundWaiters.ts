@@ -1,8 +1,9 @@
 /**
  * Tells waiting fibers and new scheduled jobs about the end of a round, which is one update of the lease table.
  *
- * A "standby" is a fiber that waits for the lease of a scheduled job. It can wait for months, so it is woken only when
- * its request has ended.
+ * A fiber that waits for a lease is normally woken after each round. The exception is a "standby": a fiber that waits
+ * for the lease of a scheduled job. A standby can wait for months, so it is woken only when its request was granted,
+ * refused or cancelled.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
@@ -36,7 +37,10 @@ export class RoundWaiters {
     })
   }
 
-  /** Calls `onAccepted` once, when the table has a record of the job, or when a round fails. */
+  /**
+   * Calls `onAccepted` once, when the table has a record of the job. A failed round also causes the call, so that the
+   * caller does not wait for a whole outage of the store.
+   */
   addJob(job: ScheduledJob, onAccepted: () => void): void {
     this.#newJobs.set(job, onAccepted)
   }
@@ -59,7 +63,8 @@ export class RoundWaiters {
     if (this.#newJobs.size === 0) return
     const recorded = new Map(result._tag === "Updated" ? result.table.runs : [])
     for (const [job, onAccepted] of this.#newJobs) {
-      if (result._tag === "Updated" && !recorded.has(job.name)) continue
+      const isWaitOver = result._tag === "Failed" || recorded.has(job.name)
+      if (!isWaitOver) continue
       this.#newJobs.delete(job)
       onAccepted()
     }

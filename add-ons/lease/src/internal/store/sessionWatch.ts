@@ -1,8 +1,8 @@
 /**
  * Finds the expired sessions in a lease store. A session is a record that a running process rewrites regularly.
  *
- * A session expires if its version stays the same for 1.1 times its lease duration, for example 3.3 s for leases of 3
- * s. This process measures that time on its own monotonic clock, so it never compares the clocks of two machines.
+ * A session expires if its version stays the same for 1.1 times its lease duration, for example 3.3 s for leases of
+ * 3 s. This process measures that time on its own monotonic clock, so it never compares the clocks of two machines.
  *
  * @pure
  */
@@ -26,6 +26,7 @@ export class SessionWatch {
   /**
    * The last time at which this process saw a renewed session with the flag `isStarving`. A process sets that flag if
    * its writes to the lease table keep losing against other writes. The flag asks the other processes to pause.
+   * Until the first such flag, the time lies infinitely far in the past, so that it causes no pause.
    */
   starvingAt = -Infinity
   /** The longest time for which any session that this process has seen can outlast a renewal, in milliseconds. */
@@ -59,7 +60,7 @@ export class SessionWatch {
     return [...this.#sessions.values()].filter(({ expiresAt }) => expiresAt <= now)
   }
 
-  /** Returns the first time after `now` at which a session expires. */
+  /** Returns the first time after `now` at which a session expires, or `Infinity` if none will. */
   nextExpiry(now: number): number {
     let next = Infinity
     for (const { expiresAt } of this.#sessions.values()) if (expiresAt > now) next = Math.min(next, expiresAt)

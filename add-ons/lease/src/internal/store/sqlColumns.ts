@@ -20,7 +20,7 @@ export const define = (sql: SqlClient, columns: Columns): Fragment =>
  * Returns a query with one row for each column: its name, its type, whether it is `NOT NULL`, and whether it has a
  * default. The result is empty if the table does not exist.
  */
-export const query = (sql: SqlClient, table: string): Statement<unknown> =>
+const queryColumns = (sql: SqlClient, table: string): Statement<unknown> =>
   sql.onDialectOrElse({
     // `to_regclass` follows the search path, as the statements of the stores do
     pg: () => sql`SELECT CAST(attname AS TEXT), format_type(atttypid, atttypmod),
@@ -88,7 +88,7 @@ export const findProblem = Effect.fnUntraced(function*<E>(
   { columns, key, table }: { readonly table: string; readonly columns: Columns; readonly key: ReadonlyArray<string> },
   run: (statement: Statement<unknown>) => Effect.Effect<Rows, E>
 ) {
-  const found = yield* run(query(sql, table))
+  const found = yield* run(queryColumns(sql, table))
   if (found.length === 0) return undefined
   const refusal = `this release of effect-gossip cannot use the table ${table}`
 
@@ -99,7 +99,8 @@ export const findProblem = Effect.fnUntraced(function*<E>(
       + "Otherwise undo the change to the table"
   }
 
-  if (!hasKey(yield* run(queryUniqueIndexes(sql, table)), key)) {
+  const uniqueIndexes = yield* run(queryUniqueIndexes(sql, table))
+  if (!hasKey(uniqueIndexes, key)) {
     const list = key.join(", ")
     const repair = sql.onDialectOrElse({
       pg: () => `drop any other primary key, and run: ALTER TABLE ${table} ADD PRIMARY KEY (${list})`,

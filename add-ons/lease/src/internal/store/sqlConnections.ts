@@ -29,7 +29,8 @@ const unavailable = /^(53...|57...|25006)$/
 /** Tells a database that is unreachable or busy from a wrong setting, such as a password or a certificate. */
 export const isOutage = ({ reason }: SqlError): boolean => {
   const { code = "", message = "" } = (reason.cause ?? {}) as { readonly code?: string; readonly message?: string }
-  return unavailable.test(code) || (reason.isRetryable && !/certificate|not support TLS/i.test(message))
+  const isTlsProblem = /certificate|not support TLS/i.test(message)
+  return unavailable.test(code) || (reason.isRetryable && !isTlsProblem)
 }
 
 /** Time that a statement waits for another writer of a SQLite file, in milliseconds. */
@@ -48,7 +49,8 @@ const sleepInRealTime = (millis: number) =>
 /** Changes a setting of a SQLite connection until the scope closes. */
 const withPragma = Effect.fnUntraced(function*(connection: Connection, name: string, value: number) {
   const pragma = (text: string) => connection.executeValuesUnprepared(`PRAGMA ${text}`, [])
-  const before = Number((yield* pragma(name))[0]?.[0] ?? 0)
+  const [row] = yield* pragma(name)
+  const before = Number(row?.[0] ?? 0)
   if (before === value) return
   yield* Effect.acquireRelease(pragma(`${name} = ${value}`), () => Effect.ignore(pragma(`${name} = ${before}`)))
 })
@@ -71,18 +73,18 @@ export const sqlite = (sql: SqlClient, options?: { readonly fsync?: boolean }): 
     return yield* Effect.provideService(use(connection), References.PreventSchedulerYield, true)
   }, Effect.scoped)
 
-  const whileBusy = <A>(effect: Effect.Effect<A, SqlError>, waited: number): Effect.Effect<A, SqlError> =>
+  const retryWhileBusy = <A>(effect: Effect.Effect<A, SqlError>, waited: number): Effect.Effect<A, SqlError> =>
     Effect.catch(effect, (error) => {
       if (error.reason._tag !== "LockTimeoutError" || waited >= busyTimeout) return Effect.fail(error)
       const delay = Math.min(maxBusyDelay, waited + 1)
-      return Effect.andThen(sleepInRealTime(delay), whileBusy(effect, waited + delay))
+      return Effect.andThen(sleepInRealTime(delay), retryWhileBusy(effect, waited + delay))
     })
-  return (use) => whileBusy(attempt(use), 0)
+  return (use) => retryWhileBusy(attempt(use), 0)
 }
 
 /**
- * The timeout after which a connection to PostgreSQL counts as unresponsive, in milliseconds. It is longer than the 1.5
- * s that a call of the store may take with the default lease duration.
+ * The timeout after which a connection to PostgreSQL counts as unresponsive, in milliseconds. It is longer than the
+ * 1.5 s that a call of the store may take with the default lease duration.
  */
 const probeTimeout = 2000
 
@@ -112,23 +114,23 @@ export const postgres = Effect.fnUntraced(function*(
   const dedicated = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
   const mutex = yield* Semaphore.make(1)
   // `drop` runs after an error, so that the next statement gets a new connection.
-  const own = Effect.map(Effect.andThen(mutex.takeScoped(1), RcRef.get(dedicated)), (connection) => ({
+  const takeDedicated = Effect.map(Effect.andThen(mutex.takeScoped(1), RcRef.get(dedicated)), (connection) => ({
     connection,
     drop: RcRef.invalidate(dedicated)
   }))
-  const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
+  const takePooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
   // If the dedicated connection stays busy for `maxQueueTime`, also ask the pool, and use the connection that is free
   // first. A connection runs one statement at a time, so on a slow server each queued statement would wait for all
   // those before it.
-  const dedicatedOrPooled = Effect.raceFirst(
-    own,
-    pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never))
+  const takeEither = Effect.raceFirst(
+    takeDedicated,
+    takePooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never))
   )
-  const lend = (reserve: typeof pooled): WithConnection => (use) =>
+  const lend = (reserve: typeof takePooled): WithConnection => (use) =>
     Effect.scoped(Effect.flatMap(
       reserve,
       ({ connection, drop }) => use(connection).pipe(Effect.retry(onConflict), Effect.onError(() => drop))
     ))
   const canKeepOne = (yield* PostgresPool.statsOf(sql)).max > spare
-  return { dedicated: lend(canKeepOne ? dedicatedOrPooled : pooled), pooled: lend(pooled) }
+  return { dedicated: lend(canKeepOne ? takeEither : takePooled), pooled: lend(takePooled) }
 })

@@ -7,38 +7,41 @@ import { fail, type LeaseError, LeaseStoreFailed } from "../../errors.ts"
 import type { LeaseStore } from "../../LeaseStore.ts"
 
 /** Maximum number of calls that have not ended, including those that ignore their interruption. */
-const maxCalls = 64
+const maxOpenCalls = 64
 
 /**
  * Returns a store whose calls fail after `timeout` milliseconds, and whose defects become `LeaseStoreFailed`. If
  * `timeout` is a function, it is evaluated for each call.
  */
 export const withDeadline = (store: LeaseStore["Service"], timeout: number | (() => number)): LeaseStore["Service"] => {
-  let calls = 0
+  let openCalls = 0
   const call = <A>(
     operation: LeaseStoreFailed["operation"],
     run: () => Effect.Effect<A, LeaseError<LeaseStoreFailed>>
   ) => {
     const failed = (cause: unknown) => fail(new LeaseStoreFailed({ operation, cause }))
     const start = Effect.map(Effect.forkDetach(Effect.suspend(run), { startImmediately: true }), (fiber) => {
-      calls++
-      fiber.addObserver(() => calls--)
+      openCalls++
+      fiber.addObserver(() => openCalls--)
       return fiber
     })
-    const answer = (fiber: Fiber.Fiber<A, LeaseError<LeaseStoreFailed>>) => {
+    const awaitAnswer = (fiber: Fiber.Fiber<A, LeaseError<LeaseStoreFailed>>) => {
       const duration = typeof timeout === "number" ? timeout : timeout()
       return Fiber.await(fiber).pipe(
         Effect.timeoutOrElse({ duration, orElse: () => failed(`no answer within ${Math.round(duration)} ms`) }),
-        Effect.flatMap((exit) => Exit.isSuccess(exit) || Exit.hasFails(exit) ? exit : failed(Cause.squash(exit.cause)))
+        Effect.flatMap((exit) => {
+          const isResultOrTypedError = Exit.isSuccess(exit) || Exit.hasFails(exit)
+          return isResultOrTypedError ? exit : failed(Cause.squash(exit.cause))
+        })
       )
     }
     // Interrupt the call, but do not wait until it has ended. To cancel a query, a driver may need an answer from the
     // server that hangs.
     const abandon = (fiber: Fiber.Fiber<A, LeaseError<LeaseStoreFailed>>) => Effect.sync(() => fiber.interruptUnsafe())
     return Effect.suspend(() =>
-      calls < maxCalls
-        ? Effect.acquireUseRelease(start, answer, abandon)
-        : failed(`${calls} earlier calls to the lease store have not returned yet`)
+      openCalls < maxOpenCalls
+        ? Effect.acquireUseRelease(start, awaitAnswer, abandon)
+        : failed(`${openCalls} earlier calls to the lease store have not returned yet`)
     )
   }
   return {

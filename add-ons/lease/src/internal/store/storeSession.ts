@@ -20,7 +20,7 @@ export const randomId = Effect.map(secretBytes(12), Hex.encode)
 
 /**
  * Returns the function `renew`, which renews the session or starts a new one. Closing the scope deletes the session,
- * unless `letExpire` was called.
+ * unless `letExpire` was called. The session then stays in the store, so that its leases stay taken until it expires.
  */
 export const make = Effect.fnUntraced(function*(
   store: LeaseStore["Service"],
@@ -28,6 +28,7 @@ export const make = Effect.fnUntraced(function*(
   { duration, now }: { readonly duration: number; readonly now: () => Moment }
 ) {
   const { address, id: node } = yield* LocalNode
+  /** The stored session. It is `undefined` before the first write, and after another process has deleted the session. */
   let record: { readonly key: string; readonly version: string } | undefined
   let renewal = 0
   let mustExpire = false
@@ -43,6 +44,7 @@ export const make = Effect.fnUntraced(function*(
     })
   )
 
+  /** Returns whether the store has accepted the write. `sessionRecord.ts` describes the fields, such as `isStarving`. */
   const write = Effect.fnUntraced(function*(isStarving: boolean) {
     // Use a new key for each attempt to create a session, so that a delayed write cannot bring back a deleted session.
     const key = record?.key ?? sessionPrefix + (yield* randomId)

@@ -1,10 +1,10 @@
 /**
  * Reads records that another release may have written.
  *
- * The records of entities and leases follow the rule for files in `formatVersion.ts` of the package `core`.
- * A new field in their JSON needs no new version, and
- * neither does a new column that is nullable or has a default. When an older release changes the record, it leaves
- * the new field as it is, so the field may be outdated after a rollback.
+ * The records of entities and leases have a format version, as the files of `core` do (see its `formatVersion.ts`). A
+ * release refuses a store with a version that it cannot read. A new field in the JSON needs no new version, and neither
+ * does a new column that is nullable or has a default. When an older release changes the record, it leaves the new
+ * field as it is, so the field may be outdated after a rollback.
  *
  * The entity store and the lease store each have one **format record**. It contains the highest version that a process
  * may have written to that store. A store without this record has version 1.

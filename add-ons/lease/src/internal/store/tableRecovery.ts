@@ -2,6 +2,9 @@
  * Prevents a second holder after the store has lost the lease table, for example through `TRUNCATE`. It is not enough
  * to write a new table, because the holders of the lost table may still be working.
  *
+ * The table is one record. It has a random id, the highest fencing token, the last run of each scheduled job, and the
+ * leases of each session. A session is a separate record, which a process renews to extend all its leases.
+ *
  * A process notices a loss if the table is missing, has another id, has a lower token than before, or lacks a finished
  * run. It then adds the field `recovery` to the table. No process grants a lease until these three steps are over:
  *
@@ -53,7 +56,7 @@ export class TableRecovery {
   /** The latest stored table that needed no repair by this process. A loss is detected by comparing with it. */
   #trusted: LeaseTable | undefined
   /** The recovery whose third step this process is timing. */
-  #timed: { readonly id: string; readonly since: number } | undefined
+  #thirdStep: { readonly id: string; readonly since: number } | undefined
 
   /** The id of the store. After a loss, it changes only when the new table has the field `recovery`. */
   get storeId(): string | undefined {
@@ -80,7 +83,8 @@ export class TableRecovery {
     this.#trusted = table
     // Start the third step only now, because a delayed write can reach the store after a second loss.
     const { recovery } = table
-    if (recovery?.unaware.length === 0 && this.#timed?.id !== recovery.id) this.#timed = { id: recovery.id, since: now }
+    if (recovery === undefined || recovery.unaware.length > 0) return
+    if (this.#thirdStep?.id !== recovery.id) this.#thirdStep = { id: recovery.id, since: now }
   }
 
   /**
@@ -91,8 +95,10 @@ export class TableRecovery {
    * others. During a recovery the id stays as it is, so that all processes agree on one id.
    */
   begin(table: LeaseTable, recovery: Recovery): LeaseTable {
-    const id = table.recovery === undefined ? this.storeId ?? table.id : table.id
-    return { ...table, id, recovery: { ...recovery, wait: Math.max(recovery.wait, table.recovery?.wait ?? 0) } }
+    const formerId = this.storeId ?? table.id
+    const id = table.recovery === undefined ? formerId : table.id
+    const wait = Math.max(recovery.wait, table.recovery?.wait ?? 0)
+    return { ...table, id, recovery: { ...recovery, wait } }
   }
 
   /**
@@ -107,8 +113,8 @@ export class TableRecovery {
     const { recovery: _, ...table } = writeBack(stored, this.#trusted ?? stored)
     const wait = Math.max(stored.recovery.wait, longestLife)
     const unaware = stored.recovery.unaware.filter((key) => key !== session)
-    const isOver = unaware.length === 0 && this.#timed?.id === id && now - this.#timed.since >= wait
-    if (isOver) return table
+    const hasWaited = this.#thirdStep?.id === id && now - this.#thirdStep.since >= wait
+    if (unaware.length === 0 && hasWaited) return table
     return { ...table, recovery: { ...stored.recovery, wait, unaware } }
   }
 }
