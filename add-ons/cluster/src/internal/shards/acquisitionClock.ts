@@ -14,8 +14,8 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { CurrentLogAnnotations } from "effect/References"
 
-const effectsPause = 1000
-const pause = Duration.millis(100)
+const originalPauseMillis = 1000
+const shortPause = Duration.millis(100)
 
 /**
  * After this many acquisitions in a row without a pause, the runner warns that Effect's code has changed, and that this
@@ -58,12 +58,13 @@ export const layer = Layer.effectContext(Effect.gen(function*() {
   const acquire: typeof storage.acquire = (address, shards) => Effect.tap(storage.acquire(address, shards), expectPause)
 
   const sleepOrPause = Effect.flatMap(CurrentLogAnnotations, ({ fiber }) => {
-    if (!isPauseNext || fiber !== "Shard acquisition loop") return clock.sleep(Duration.millis(effectsPause))
+    const isPause = isPauseNext && fiber === "Shard acquisition loop"
+    if (!isPause) return clock.sleep(Duration.millis(originalPauseMillis))
     isPauseNext = false
-    return clock.sleep(pause)
+    return clock.sleep(shortPause)
   })
   const sleep: Clock["sleep"] = (duration) =>
-    isPauseNext && Duration.toMillis(duration) === effectsPause ? sleepOrPause : clock.sleep(duration)
+    isPauseNext && Duration.toMillis(duration) === originalPauseMillis ? sleepOrPause : clock.sleep(duration)
 
   return Context.make(RunnerStorage, { ...storage, acquire }).pipe(Context.add(Clock, withSleep(clock, sleep)))
 }))

@@ -53,11 +53,15 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
   /** Checks for a stall, and returns the uptime. Several late checks in a row count as one stall. */
   const uptime = Effect.sync(() => {
     const now = monotonicMillis(clock)
-    if (now - checkedAt < 2 * interval) lastTimelyCheckAt = now
-    // Let the new uptime begin well inside the stall. The caller must find that this moment lies after it has sent the
-    // stalled call, and before it sends the repeat. But its calculation is off by the network latency, so a moment at
-    // the very start or end of the stall could fall on the wrong side.
-    else if (now - lastTimelyCheckAt > longStall) upSince = now - longStall / 2
+    const isTimely = now - checkedAt < 2 * interval
+    if (isTimely) {
+      lastTimelyCheckAt = now
+    } else if (now - lastTimelyCheckAt > longStall) {
+      // Let the new uptime begin well inside the stall. The caller must find that this moment lies after it has sent
+      // the stalled call, and before it sends that call again. But its calculation is off by the network latency, so a
+      // moment at the very start or end of the stall could fall on the wrong side.
+      upSince = now - longStall / 2
+    }
     checkedAt = now
     return now - upSince
   })

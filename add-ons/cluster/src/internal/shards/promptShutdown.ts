@@ -1,5 +1,5 @@
 /**
- * `Sharding.layer`, but a shutdown cancels a registration that is still waiting.
+ * `Sharding.layer`, but a shutdown cancels the runner's call of `RunnerStorage.register`, if that call still waits.
  *
  * Effect Cluster would wait for the registration's timeout of 5 s, which never passes under `TestClock`.
  */
@@ -14,14 +14,15 @@ import { lockError } from "../locks.ts"
 export const layer = Layer.unwrap(Effect.gen(function*() {
   const storage = yield* RunnerStorage
   const { preemptiveShutdown } = yield* ShardingConfig
-  const isClosing = Latch.makeUnsafe()
-  const cancelAtClose = Effect.addFinalizer(() => isClosing.open)
-  const cancelled = isClosing.whenOpen(Effect.fail(lockError("the runner is shutting down")))
+  const closing = Latch.makeUnsafe()
+  const cancelAtClose = Effect.addFinalizer(() => closing.open)
+  const cancelled = closing.whenOpen(Effect.fail(lockError("the runner is shutting down")))
   const register: typeof storage.register = (runner, isHealthy) =>
     Effect.raceFirst(storage.register(runner, isHealthy), cancelled)
 
   const make = Effect.gen(function*() {
     const sharding = yield* Sharding.Sharding
+    // This finalizer is added after those of `Sharding`, so it runs before them.
     yield* cancelAtClose
     if (!preemptiveShutdown) return sharding
     // Also cancel when a layer of entities closes, because with `preemptiveShutdown` the first layer that closes starts

@@ -29,6 +29,9 @@ export const labelPrefix = "shard-count:"
 
 export const isLabel = (name: string): boolean => name.startsWith(labelPrefix)
 
+/** Returns the number of shards in a label. For `shard-count:300`, and for the lease `shard-count:300:17`, it is 300. */
+const countOf = (label: string) => Number.parseInt(label.slice(labelPrefix.length))
+
 const remedies = {
   WrongShardCount: "Give all runners the same shardsPerGroup. To change it, stop all runners with the former value",
   WrongStorage: "Give all runners the same option storage. To change it, stop all runners with the former value"
@@ -64,7 +67,9 @@ export const make = Effect.fnUntraced(function*(locks: Locks) {
   const scope = yield* Effect.scope
   const { shardsPerGroup: shards } = yield* ShardingConfig
   const { id: self } = yield* membership.self
+  /** The condition of the node's readiness. It exists only after `blockReadiness`. */
   let condition: Condition | undefined
+  /** The last reported conflict. The next announcement clears it. */
   let conflict: Conflict | undefined
   /** The time of the last announcement, in Unix milliseconds. */
   let since: number | undefined
@@ -86,12 +91,11 @@ export const make = Effect.fnUntraced(function*(locks: Locks) {
     )
   }
 
-  const announced = Effect.map(membership.members, (members) =>
+  const labelsInMetadata = Effect.map(membership.members, (members) =>
     members.flatMap((member) => {
       const count = member.status === "Alive" ? infoOf(info, member).shards : undefined
       return count === undefined ? [] : [{ label: `${labelPrefix}${count}`, runner: member.id }]
     }))
-  const countOf = (label: string) => Number.parseInt(label.slice(labelPrefix.length))
 
   const membersWithOtherLocks = Effect.map(
     membership.members,
@@ -106,7 +110,7 @@ export const make = Effect.fnUntraced(function*(locks: Locks) {
           + `and those of ${other.id} are ${lockDescriptions[otherLocks]}`
         return { kind: "WrongStorage", message }
       }
-      const inMetadata = yield* announced
+      const inMetadata = yield* labelsInMetadata
       const found = [...labels, ...inMetadata].find(({ label }) => countOf(label) !== shards)
       if (found === undefined) return undefined
       const { label, runner } = found
@@ -119,7 +123,7 @@ export const make = Effect.fnUntraced(function*(locks: Locks) {
   return {
     label: `${labelPrefix}${shards}`,
     isConflicting: (name: string) => isLabel(name) && countOf(name) !== shards,
-    isBlocked: () => conflict !== undefined,
+    hasConflict: () => conflict !== undefined,
     /** Whether a member with the other kind of locks became a runner before this one. In a tie, the lower name stays. */
     mustResign: Effect.map(membersWithOtherLocks, (members) =>
       members.some((member) => {
@@ -144,6 +148,7 @@ export const make = Effect.fnUntraced(function*(locks: Locks) {
       if (isNew) yield* Effect.logWarning(`${found.message}. ${remedies[found.kind]}`)
       yield* clearMetadata
     }),
+    /** Publishes this runner in the gossip metadata, and lets the node become ready. */
     announce: Effect.fnUntraced(function*(runner: Runner) {
       isAnnounced = true
       since = yield* Clock.currentTimeMillis

@@ -1,4 +1,7 @@
-/** Provides the service `ClusterStatus`. Each runner publishes its shards as presence. */
+/**
+ * Provides the service `ClusterStatus`. Each runner publishes its shards in a `Presence` of `core`: a collection in
+ * which each node writes its own entries, and reads those of all nodes.
+ */
 import { Membership } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
@@ -27,20 +30,23 @@ class Published extends Presence.Service<Published>()("@effect-gossip/cluster/St
 /** Changes within this time are published together. */
 const publishDelay = "50 millis"
 
+/** `changes` emits a new status after this many events, even if `publishDelay` has not passed. */
+const maxGroupedEvents = 1024
+
 const isSameList = (addresses: ReadonlyArray<RunnerAddress>, others: ReadonlyArray<RunnerAddress>): boolean =>
   addresses.length === others.length && addresses.every((address, index) => Equal.equals(address, others[index]))
 
-/** Whether no address belongs to the member. The `host` of a runner's address is the name of its node. */
-const lacks = (member: string) => (addresses: ReadonlyArray<RunnerAddress>) =>
-  addresses.every(({ host }) => host !== member)
+/** The `host` of a runner's address is the name of its node. */
+const includesMember = (addresses: ReadonlyArray<RunnerAddress>, member: string): boolean =>
+  addresses.some(({ host }) => host === member)
 
 /**
  * Makes `ClusterStatus` together with a wrapper of `RunnerStorage`, because the status comes from observing the calls
  * that Effect Cluster makes to the storage:
  *
  * ```text
- * acquire, release -> shards -> published (to all nodes) -+
- * getRunners       -> registered -------------------------+-> ClusterStatus
+ * acquire, release -> ownShards -> published (to all nodes) -+
+ * getRunners       -> registered ----------------------------+-> ClusterStatus
  * ```
  */
 const make = Effect.gen(function*() {
@@ -49,30 +55,30 @@ const make = Effect.gen(function*() {
   const info = yield* RunnerInfo
   const published = yield* Published
   /** The shards that this runner has acquired, and not yet released. */
-  const shards = new Set<string>()
+  const ownShards = new Set<string>()
   /** The addresses of the runners that Effect Cluster has last read from the storage. */
   const registered = yield* SubscriptionRef.make<ReadonlyArray<RunnerAddress>>([])
-  const isChanged = yield* Latch.make(true)
+  const shardsChanged = yield* Latch.make(true)
 
-  const { logLoss, logReturn, recordMoves } = yield* ShardStatus.make(shards)
+  const { logLoss, logReturn, recordMoves } = yield* ShardStatus.make(ownShards)
 
   const add = (ids: ReadonlyArray<ShardId>) => {
     // Publish nothing for an empty result. A runner that waits for a lock gets an empty result ten times per second.
     if (ids.length === 0) return Effect.void
-    for (const id of ids) shards.add(String(id))
-    return Effect.andThen(isChanged.open, logReturn)
+    for (const id of ids) ownShards.add(String(id))
+    return Effect.andThen(shardsChanged.open, logReturn)
   }
   const remove = (ids: Iterable<ShardId | string>) => {
-    for (const id of ids) shards.delete(String(id))
-    isChanged.openUnsafe()
+    for (const id of ids) ownShards.delete(String(id))
+    shardsChanged.openUnsafe()
   }
 
   const publishNextChange = Effect.gen(function*() {
-    yield* isChanged.await
+    yield* shardsChanged.await
     yield* Effect.sleep(publishDelay)
-    yield* isChanged.close
+    yield* shardsChanged.close
     yield* recordMoves
-    yield* published.set("runner", { shards: [...shards] })
+    yield* published.set("runner", { shards: [...ownShards] })
   })
   yield* publishNextChange.pipe(
     Effect.catch((error) => Effect.logWarning(`could not publish the shards of this runner: ${error.message}`)),
@@ -105,31 +111,38 @@ const make = Effect.gen(function*() {
 
   /** A member is **replaced** if it is not registered, and registered runners host all shards that it still lists. */
   const isReplaced = Effect.fnUntraced(function*(member: string) {
-    if (!lacks(member)(SubscriptionRef.getUnsafe(registered))) return false
+    if (includesMember(SubscriptionRef.getUnsafe(registered), member)) return false
     const { shards = [] } = (yield* readHostedShards).get(member) ?? {}
     const ownedShards = new Set((yield* runners).flatMap((runner) => runner.shards))
     return shards.every((shard) => ownedShards.has(shard))
   })
 
-  return Context.make(ClusterStatus, {
+  const status = ClusterStatus.of({
     runners,
     isReplaced,
     awaitUnregistered: (member) =>
-      Stream.runDrain(Stream.takeUntil(SubscriptionRef.changes(registered), lacks(member))),
+      SubscriptionRef.changes(registered).pipe(
+        Stream.takeUntil((addresses) => !includesMember(addresses, member)),
+        Stream.runDrain
+      ),
     changes: Stream.merge(membership.changes, published.changes).pipe(
       Stream.merge(SubscriptionRef.changes(registered)),
-      Stream.groupedWithin(1024, publishDelay),
+      Stream.groupedWithin(maxGroupedEvents, publishDelay),
       Stream.mapEffect(() => runners)
     )
-  }).pipe(Context.add(RunnerStorage, {
+  })
+
+  const observedStorage = RunnerStorage.of({
     ...storage,
     getRunners,
     acquire: (address, ids) => Effect.tap(storage.acquire(address, ids), add),
     refresh: (address, ids) => Effect.tapCause(storage.refresh(address, ids), logLoss),
     // Call `remove` inside the effect, because Effect Cluster creates these effects long before it runs them.
     release: (address, id) => Effect.andThen(Effect.sync(() => remove([id])), storage.release(address, id)),
-    releaseAll: (address) => Effect.andThen(Effect.sync(() => remove([...shards])), storage.releaseAll(address))
-  }))
+    releaseAll: (address) => Effect.andThen(Effect.sync(() => remove([...ownShards])), storage.releaseAll(address))
+  })
+
+  return Context.make(ClusterStatus, status).pipe(Context.add(RunnerStorage, observedStorage))
 })
 
 /**

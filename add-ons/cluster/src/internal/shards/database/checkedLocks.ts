@@ -50,11 +50,12 @@ interface Grant {
 const deliveryTimeout = "2 seconds"
 
 /** The result of the last check. After a success, the storage counts as available until the given time. */
-type LastCheck = { readonly _tag: "None" } | { readonly _tag: "Succeeded"; readonly availableUntil: number } | {
-  readonly _tag: "Failed"
-}
+type LastCheck =
+  | { readonly _tag: "None" }
+  | { readonly _tag: "Succeeded"; readonly availableUntil: number }
+  | { readonly _tag: "Failed" }
 
-const expire = (grants: Iterable<Grant>) => {
+const endGrants = (grants: Iterable<Grant>) => {
   for (const grant of grants) grant.expiresAt = "Ended"
 }
 
@@ -70,7 +71,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
    * The address of this runner. The variable keeps its value after `unregister`, because stopping entities still need
    * their locks.
    */
-  let own: RunnerAddress | undefined
+  let ownAddress: RunnerAddress | undefined
   let lastCheck: LastCheck = { _tag: "None" }
   const isAvailable = () =>
     lastCheck._tag === "None" || (lastCheck._tag === "Succeeded" && now() < lastCheck.availableUntil)
@@ -90,7 +91,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       Effect.onError(() =>
         Effect.sync(() => {
           lastCheck = { _tag: "Failed" }
-          expire(asked)
+          endGrants(asked)
         })
       )
     )
@@ -114,25 +115,27 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   }
 
   const checks = yield* poll(
-    Effect.suspend(() => own === undefined ? Effect.void : check(own, grantsToCheck())),
+    Effect.suspend(() => ownAddress === undefined ? Effect.void : check(ownAddress, grantsToCheck())),
     times.checkInterval
   )
 
   // Runs a call to the storage in a separate fiber, so that Effect Cluster's timeout does not interrupt it. After an
   // interruption or an error, the SQL storage replaces its database session, and so loses all locks. An error can still
   // occur, so it triggers an early check of the locks.
-  const detached = <A>(call: Effect.Effect<A, PersistenceError>) =>
+  const runDetached = <A>(call: Effect.Effect<A, PersistenceError>) =>
     Effect.flatMap(Effect.forkIn(Effect.onError(call, () => checks.runSoon), scope), Fiber.join)
 
   const release = (address: RunnerAddress, shard: ShardId) =>
     Effect.suspend(() => {
       grants.delete(String(shard))
-      return detached(storage.release(address, shard))
+      return runDetached(storage.release(address, shard))
     })
 
+  /** After `deliveryTimeout`, releases those of the grants that no call of `acquire` has returned. */
   const releaseUndelivered = Effect.fnUntraced(function*(address: RunnerAddress, granted: ReadonlyArray<Grant>) {
     for (const grant of granted) {
-      if (grant.isDelivered || grants.get(String(grant.shard)) !== grant) continue
+      const isCurrent = grants.get(String(grant.shard)) === grant
+      if (grant.isDelivered || !isCurrent) continue
       yield* Effect.ignore(release(address, grant.shard))
     }
   }, (effect) => Effect.delay(acquiring.withPermit(effect), deliveryTimeout))
@@ -140,7 +143,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   const request = Effect.fnUntraced(function*(address: RunnerAddress, shards: ReadonlyArray<ShardId>) {
     // If an earlier `acquire` has timed out and its grants have arrived since, send no request, so that this `acquire`
     // returns those grants immediately. A new request could time out again, and leave them undelivered.
-    if (grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))) return
+    const hasUndeliveredGrant = grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))
+    if (hasUndeliveredGrant) return
     const expiresAt = now() + times.lockTimeout
     const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
     for (const grant of granted) grants.set(String(grant.shard), grant)
@@ -152,14 +156,14 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     release,
     /** Starts the checks, which are also the runner's heartbeat. */
     start: (address: RunnerAddress) => Effect.sync(() => {
-      own = address
+      ownAddress = address
     }),
     acquire: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
       const asked = [...shards]
       // Wait for the previous request here, where a timeout can still interrupt the call. Otherwise, requests would
       // pile up while the database stalls.
       yield* acquiring.withPermit(Effect.void)
-      yield* detached(acquiring.withPermit(request(address, asked))).pipe(
+      yield* runDetached(acquiring.withPermit(request(address, asked))).pipe(
         // Log the error instead of failing. Effect Cluster retries soon if `acquire` returns no locks, but waits for
         // 10 s if `acquire` fails.
         Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
@@ -178,12 +182,13 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
         yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
       }
       const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
+      // A refresh without shards only asks whether the storage works.
       const isConfirmed = asked.length === 0 ? isAvailable() : !hasLostOne
       if (isConfirmed) return asked.filter(holds)
       // Give up all locks and fail, because Effect Cluster then stops all entities immediately. Omitting a lost shard
       // from the result would not be safe: Effect Cluster would let its entities finish their calls for up to
       // `entityTerminationTimeout` (15 s by default).
-      expire(grants.values())
+      endGrants(grants.values())
       return yield* lockError(
         `the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`
       )

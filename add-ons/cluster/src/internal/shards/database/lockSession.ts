@@ -3,6 +3,7 @@
  *
  * The session fails at its first error, when the database has not answered for `lockTimeout`, or when Effect's storage
  * gives up the connection. A failed session runs no further statement, but keeps its locks until its scope closes.
+ * Otherwise another runner could take a shard while its entities still run here. `lockSessions.ts` closes the scope.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -66,8 +67,10 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   const markFailed = (reason: string) => Effect.asVoid(Deferred.fail(failure, sessionError(reason)))
   /** The time at which the last answered statement was sent. */
   let aliveAt = now()
+  /** Whether a statement was interrupted, which closes the connection. */
   let isInterrupted = false
 
+  /** Fails the session at its deadline. An answer to another statement can move the deadline during the wait. */
   const failOnTimeout = (sentAt: number): Effect.Effect<never, SqlError> =>
     Effect.suspend(() => {
       const sessionDeadline = aliveAt + times.lockTimeout
@@ -75,12 +78,9 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
       // process would time out before the database could answer.
       const statementDeadline = sentAt + times.checkInterval
       const left = Math.max(sessionDeadline, statementDeadline) - now()
-      return left > 0
-        ? Effect.delay(failOnTimeout(sentAt), left)
-        : Effect.andThen(
-          markFailed(`the database has not answered for ${times.lockTimeout} ms`),
-          Deferred.await(failure)
-        )
+      if (left > 0) return Effect.delay(failOnTimeout(sentAt), left)
+      const reason = `the database has not answered for ${times.lockTimeout} ms`
+      return Effect.andThen(markFailed(reason), Deferred.await(failure))
     })
 
   // Run the statement in a separate fiber, because interrupting it would close the connection and free the locks.

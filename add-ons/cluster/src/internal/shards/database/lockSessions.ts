@@ -65,7 +65,7 @@ const lendToEffect = (pooled: Connection, { markFailed, run }: LockSession.LockS
   })
 
 /** Returns a client whose method `reserve` is replaced. */
-const reserving = (sql: SqlClient, reserve: SqlClient["reserve"]): SqlClient =>
+const withReserve = (sql: SqlClient, reserve: SqlClient["reserve"]): SqlClient =>
   new Proxy(sql, {
     get: (target, key, client) => {
       if (key === "reserve") return reserve
@@ -81,6 +81,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
   const config = yield* ShardingConfig
   const { id: node } = yield* (yield* Membership).self
   const open = new Set<Session>()
+  /** Whether the last test has found a connection pooler that shares sessions, which makes advisory locks unsafe. */
   let isShared = false
 
   const message = `This node hosts no entities, because ${SharedSessions.problem}.`
@@ -89,7 +90,9 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
     () => isShared ? [{ nodes: [node], message, remedy: `${SharedSessions.remedy}.` }] : []
   )
 
-  const condition = yield* Effect.tap((yield* Readiness).add("shard locks", ""), ({ met }) => met)
+  // This condition of readiness is met from the start, so it needs no initial reason.
+  const readiness = yield* Readiness
+  const condition = yield* Effect.tap(readiness.add("shard locks", ""), ({ met }) => met)
 
   /**
    * Fails if a connection pooler shares sessions between its clients. The runner has tested this at its start, but the
@@ -103,10 +106,10 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
     if (isShared) return yield* sharedError
   })
 
-  const wrap = Effect.fnUntraced(function*(pooled: Connection) {
+  const makeSession = Effect.fnUntraced(function*(pooled: Connection) {
     const locks = yield* LockSession.make(pooled, times, now)
     const services = yield* Layer.build(Layer.fresh(SqlRunnerStorage.layerStorage({}))).pipe(
-      Effect.provideService(SqlClient, reserving(sql, lendToEffect(pooled, locks))),
+      Effect.provideService(SqlClient, withReserve(sql, lendToEffect(pooled, locks))),
       Effect.provideService(ShardingConfig, config)
     )
     const session: Session = { ...locks, storage: Context.get(services, RunnerStorage) }
@@ -120,32 +123,35 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
     return session
   })
 
-  const start = <E>(connect: Effect.Effect<Connection, E, Scope.Scope>) =>
+  /** Opens a session. A background fiber closes it when it has failed and its entities have stopped. */
+  const openSession = <E>(connect: Effect.Effect<Connection, E, Scope.Scope>) =>
     Effect.uninterruptibleMask(Effect.fnUntraced(function*(restore) {
-      const own = yield* Scope.fork(scope)
-      const close = Scope.close(own, Exit.void)
-      const session = yield* Effect.onError(restore(Scope.provide(Effect.flatMap(connect, wrap), own)), () => close)
-      yield* Effect.forkIn(Effect.all([Effect.ignore(session.failure), session.awaitUnused, close]), scope)
+      const sessionScope = yield* Scope.fork(scope)
+      const close = Scope.close(sessionScope, Exit.void)
+      const create = Scope.provide(Effect.flatMap(connect, makeSession), sessionScope)
+      const session = yield* Effect.onError(restore(create), () => close)
+      const closeAfterFailure = Effect.all([Effect.ignore(session.failure), session.awaitUnused, close])
+      yield* Effect.forkIn(closeAfterFailure, scope)
       return session
     }))
 
-  let latest = yield* start(sql.reserve)
+  let latest = yield* openSession(sql.reserve)
   let triedAt: number | undefined
   const opening = yield* Semaphore.make(1)
 
-  const replace = Effect.gen(function*() {
+  const replaceIfFailed = Effect.gen(function*() {
     if (!latest.hasFailed()) return latest
     const restOfPause = triedAt === undefined ? 0 : triedAt + reopenPause - now()
     yield* Effect.sleep(restOfPause)
     triedAt = now()
-    latest = yield* start(Effect.timeout(Effect.tap(sql.reserve, refuseIfShared), times.sessionTimeout))
+    latest = yield* openSession(Effect.timeout(Effect.tap(sql.reserve, refuseIfShared), times.sessionTimeout))
     return latest
   })
 
   return {
     now,
     /** Returns the latest session, or opens a new one if the latest has failed. */
-    usable: Effect.suspend(() => latest.hasFailed() ? opening.withPermit(replace) : Effect.succeed(latest)),
+    usable: Effect.suspend(() => latest.hasFailed() ? opening.withPermit(replaceIfFailed) : Effect.succeed(latest)),
     latest: () => latest,
     /** The latest session, and the failed ones that still have their locks. */
     open: open as ReadonlySet<Session>,

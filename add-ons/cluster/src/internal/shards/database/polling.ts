@@ -11,14 +11,14 @@ const retryPause = 1000
 
 /** Runs `query` every `interval` milliseconds until the scope closes. Returns an effect that requests an early run. */
 export const poll = Effect.fnUntraced(function*<E>(query: Effect.Effect<void, E>, interval: number) {
-  const isRequested = yield* Latch.make()
+  const earlyRun = yield* Latch.make()
   yield* Effect.gen(function*() {
-    yield* isRequested.close
+    yield* earlyRun.close
     const exit = yield* Effect.exit(query)
     if (Exit.isFailure(exit)) yield* Effect.logDebug("a query of the runner storage has failed", exit.cause)
     const pause = Exit.isSuccess(exit) ? interval : Math.min(interval, retryPause)
     yield* Effect.sleep(minPause)
-    yield* Effect.timeoutOption(isRequested.await, pause - minPause)
+    yield* Effect.timeoutOption(earlyRun.await, pause - minPause)
   }).pipe(Effect.forever, Effect.forkScoped)
-  return { runSoon: Effect.asVoid(isRequested.open) }
+  return { runSoon: Effect.asVoid(earlyRun.open) }
 })

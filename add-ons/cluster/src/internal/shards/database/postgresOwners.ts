@@ -29,7 +29,7 @@ import * as SharedSessions from "./sharedSessions.ts"
  */
 const prefix = "advisory:"
 
-const isRecord = `cluster_locks.shard_id LIKE '${prefix}%'`
+const isOwnerRow = `cluster_locks.shard_id LIKE '${prefix}%'`
 
 /** The column `address` contains the server, the owner's `sessionTimeout` and the owner, with spaces between them. */
 const addressPart = (position: number) => `split_part(cluster_locks.address, ' ', ${position})`
@@ -43,10 +43,10 @@ const isTwoKeyLock = "objsubid = 2"
 
 /**
  * Returns an SQL condition for the rows from a former server that meet `condition`. It uses `CASE`, so that PostgreSQL
- * does not evaluate `condition` for Effect's own rows, whose `address` contains no timeout.
+ * does not evaluate `condition` for Effect's own rows. Their `address` contains no timeout.
  */
 const fromFormerServer = (condition: string) =>
-  `CASE WHEN ${isRecord} AND ${fields.server} <> ${SharedSessions.server} THEN ${condition} ELSE false END`
+  `CASE WHEN ${isOwnerRow} AND ${fields.server} <> ${SharedSessions.server} THEN ${condition} ELSE false END`
 
 /** Returns a statement that deletes the matching rows. It skips locked rows, so that it cannot cause a deadlock. */
 const deleteWhere = (condition: string) => `DELETE FROM cluster_locks WHERE shard_id IN (
@@ -94,7 +94,7 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
       ON CONFLICT (shard_id) DO UPDATE SET address = excluded.address, acquired_at = excluded.acquired_at
         WHERE ${fields.owner} = '${id}' OR NOT ${formerOwnerMayRun()}
       RETURNING substr(shard_id, ${prefix.length + 1})`,
-    deleteOwn: deleteWhere(`${isRecord} AND ${fields.owner} = '${id}'`),
+    deleteOwn: deleteWhere(`${isOwnerRow} AND ${fields.owner} = '${id}'`),
     deleteExpired: () => deleteWhere(formerOwnerHasStopped()),
     /** Returns an SQL condition that is true if no owner from a former server can still be running entities. */
     noFormerOwner: () => `NOT EXISTS (SELECT FROM cluster_locks WHERE ${formerOwnerMayRun()})`

@@ -1,6 +1,9 @@
 /**
  * Checks the application's `SqlClient` before the first lock or migration, and chooses the kind of locks. It also
  * provides the message storage that uses this client.
+ *
+ * On a PostgreSQL server, shard locks are advisory locks, which end with their database session. In other databases, or
+ * with `shardLockDisableAdvisory`, they are rows that expire.
  */
 import { InvalidOption } from "@effect-gossip/core/Gossip"
 import { PostgresFailover } from "@effect-gossip/lease/internal"
@@ -28,6 +31,7 @@ export class SqlDatabase extends Context.Service<SqlDatabase, {
   readonly advisory?: Times.AdvisoryTimes
 }>()("@effect-gossip/cluster/internal/shards/database/sqlDatabase") {}
 
+/** How long a runner keeps using its advisory locks without an answer of the database, in milliseconds. */
 const defaultLockTimeout = 7000
 const minLockTimeout = 1000
 
@@ -46,7 +50,8 @@ const refuse = (problem: string) => fail(new InvalidOption({ option: "storage", 
 
 const make = Effect.fnUntraced(function*(lockTimeout: Duration.Input | undefined) {
   // Check for the client at run time, because Node runs TypeScript without a type check.
-  if (Option.isNone(yield* Effect.serviceOption(SqlClient))) {
+  const providedClient = yield* Effect.serviceOption(SqlClient)
+  if (Option.isNone(providedClient)) {
     return yield* refuse(
       "sql needs a SqlClient, which GOSSIP_DATABASE_URL does not provide. Provide a layer such as PgClient.layer, "
         + "or set storage to leases"
@@ -55,17 +60,21 @@ const make = Effect.fnUntraced(function*(lockTimeout: Duration.Input | undefined
   const client: SqlClient & { readonly poolStats?: Effect.Effect<{ readonly max: number }> } = yield* SqlClient
   const config = yield* ShardingConfig
   const advisory = Times.advisoryLocks(config, yield* lockTimeoutOf(lockTimeout, config))
-  if (!client.onDialectOrElse({ pg: () => client.driver !== "pglite", orElse: () => false })) return { sql: client }
-  if (client.poolStats !== undefined && (yield* client.poolStats).max < 2) {
+  const isPostgresServer = client.onDialectOrElse({ pg: () => client.driver !== "pglite", orElse: () => false })
+  if (!isPostgresServer) return { sql: client }
+  const pool = client.poolStats === undefined ? undefined : yield* client.poolStats
+  if (pool !== undefined && pool.max < 2) {
     return yield* refuse(
       "the SqlClient has only one connection, and the shard locks keep it. Use a pool with maxConnections of 2 or more"
     )
   }
   const sql = yield* PostgresFailover.make(client, { probeTimeout: advisory.checkInterval })
   if (config.shardLockDisableAdvisory) return { sql }
+  // Advisory locks are unsafe behind a connection pooler that shares sessions between its clients.
+  const testSessions = Effect.flatMap(sql.reserve, (first) => SharedSessions.areShared(sql, first))
   // An unreachable database is a defect here, as it is in Effect's own storages.
-  const areShared = Effect.flatMap(sql.reserve, (first) => SharedSessions.areShared(sql, first))
-  if (yield* Effect.orDie(Effect.scoped(areShared))) {
+  const areSessionsShared = yield* Effect.orDie(Effect.scoped(testSessions))
+  if (areSessionsShared) {
     return yield* refuse(`${SharedSessions.problem}. ${SharedSessions.remedy}`)
   }
   return { sql, advisory }

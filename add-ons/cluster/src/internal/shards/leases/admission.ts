@@ -20,12 +20,13 @@ export interface Runners {
 
 /**
  * Whether most runners are reached. In a tie, the result is true if the runner with the lowest name is reached. So only
- * one half of an even split continues.
+ * one half of an even split continues. Without any runner, the result is also true.
  */
-const reachesMost = ({ missing, reached }: Runners): boolean =>
-  reached.length === missing.length
-    ? !missing.includes([...reached, ...missing].sort()[0]!)
-    : reached.length > missing.length
+const reachesMost = ({ missing, reached }: Runners): boolean => {
+  if (reached.length !== missing.length) return reached.length > missing.length
+  const [lowestName] = [...reached, ...missing].sort()
+  return lowestName === undefined || !missing.includes(lowestName)
+}
 
 interface Options {
   /** The number of checks in the duration of a lease. */
@@ -38,7 +39,7 @@ export class Admission {
   readonly #self: string
   readonly #checksPerLease: number
   readonly #stagger: number
-  #refusals = 0
+  #failedChecks = 0
   #checksWithoutRunners = 0
 
   constructor(self: string, { checksPerLease, stagger }: Options) {
@@ -52,18 +53,19 @@ export class Admission {
    * by now, so the missing runners are alive, and this process is cut off from them.
    */
   get isCutOff(): boolean {
-    return this.#refusals >= 2 * this.#checksPerLease
+    return this.#failedChecks >= 2 * this.#checksPerLease
   }
 
   /** Returns whether a runner may keep its lease. */
   mayStay({ missing, reached }: Runners): boolean {
-    this.#record(reachesMost({ missing, reached: [this.#self, ...reached] }))
+    this.#recordCheck(reachesMost({ missing, reached: [this.#self, ...reached] }))
     return !this.isCutOff
   }
 
   /**
    * Returns whether this process may take a lease. It may if it reaches most runners. A process that is not cut off may
-   * also take one if `formerRunners` is higher than the number of missing runners.
+   * also take one if `formerRunners` is higher than the number of missing runners. For example, the leases of A
+   * and B have expired, and only the unreachable C has one. A and B are two former runners against one, so they enter.
    *
    * If a process is cut off and nobody holds a lease, it first waits for one lease duration, so that the other runners
    * can take their leases first. This matters after an outage of the store, which ends all leases. Without the wait,
@@ -76,22 +78,22 @@ export class Admission {
    * @param formerRunners the number of reachable processes that are or were runners
    */
   mayEnter(runners: Runners, formerRunners: number): boolean {
-    if (!this.isCutOff) return this.#record(reachesMost(runners) || formerRunners > runners.missing.length)
+    if (!this.isCutOff) return this.#recordCheck(reachesMost(runners) || formerRunners > runners.missing.length)
     const isEmpty = runners.reached.length + runners.missing.length === 0
     if (isEmpty) {
       this.#checksWithoutRunners++
       if (this.#checksWithoutRunners <= this.#checksPerLease + this.#stagger) return false
     }
-    return this.#record(reachesMost(runners))
+    return this.#recordCheck(reachesMost(runners))
   }
 
-  /** Records that the store did not answer. */
+  /** Records that the store did not answer. The wait in `mayEnter` starts again, because nobody could take a lease. */
   recordStoreFailure(): void {
     this.#checksWithoutRunners = 0
   }
 
-  #record(isAdmitted: boolean): boolean {
-    this.#refusals = isAdmitted ? 0 : this.#refusals + 1
+  #recordCheck(isAdmitted: boolean): boolean {
+    this.#failedChecks = isAdmitted ? 0 : this.#failedChecks + 1
     this.#checksWithoutRunners = 0
     return isAdmitted
   }

@@ -26,7 +26,7 @@ class Requests extends RpcGroup.make(Rpc.make("Ping"), Rpc.make("CallBack", { su
 
 /**
  * Starts the checks. Returns a function that takes the names of the other live runners, and returns them without those
- * whose last check has failed.
+ * whose last check has failed. The later checks use the names from the latest call of that function.
  */
 export const make = Effect.fnUntraced(function*(self: string) {
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
@@ -40,7 +40,8 @@ export const make = Effect.fnUntraced(function*(self: string) {
 
   const check = Effect.fnUntraced(function*(name: string) {
     const exit = yield* Effect.exit(Effect.timeout(to(name).CallBack(), timeout))
-    if (exit._tag === "Success" && exit.value) failed.delete(name)
+    const worksBothWays = exit._tag === "Success" && exit.value
+    if (worksBothWays) failed.delete(name)
     else failed.add(name)
   })
 

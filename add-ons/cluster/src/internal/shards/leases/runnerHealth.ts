@@ -37,9 +37,10 @@ export const make = Effect.map(Unhealthy, (unhealthy): HealthResults => {
     return size === 0 ? yield* allHealthy.read : yield* readMarks
   }))
   const set = Effect.fnUntraced(function*(address: RunnerAddress, isHealthy: boolean) {
+    const isStoredAsHealthy = yield* read
     // Skip a write that changes nothing. Each runner calls this function when it starts, and its start must not depend
     // on writing the map to the disk.
-    if ((yield* read)(address) === isHealthy) return
+    if (isStoredAsHealthy(address) === isHealthy) return
     yield* PersistenceError.refail(isHealthy ? unhealthy.delete(String(address)) : unhealthy.set(String(address), {}))
   })
   return { read, set }

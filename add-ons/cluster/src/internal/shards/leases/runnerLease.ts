@@ -3,7 +3,11 @@
  *
  * The runner also holds a second lease, its **label**, whose name contains its number of shards. An example is
  * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
- * shards at the same time, and find each other by these labels (see `runnerAnnouncement.ts`).
+ * shards at the same time, and find each other by these labels (see `runnerAnnouncement.ts`). Such a difference is a
+ * **conflict**.
+ *
+ * A process is **admitted** as a runner if it reaches most other runners. If it fails to reach them for two lease
+ * durations, it is **cut off**, and releases its leases. `admission.ts` has the exact rules.
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { Lease } from "@effect-gossip/lease/Lease"
@@ -48,10 +52,10 @@ export const make = Effect.gen(function*() {
   const leaseLoop = yield* FiberHandle.make()
   const isRunner = Latch.makeUnsafe()
   let machineId = yield* randomId
-  const name = () => `${machinePrefix}${machineId}`
+  const machineLease = () => `${machinePrefix}${machineId}`
   const announcement = yield* RunnerAnnouncement.make("Leases")
-  const label = () => `${announcement.label}:${machineId}`
-  const names = () => [name(), label()]
+  const labelLease = () => `${announcement.label}:${machineId}`
+  const bothLeases = () => [machineLease(), labelLease()]
   const admission = new Admission(self, {
     checksPerLease: Math.ceil(lease.duration / interval),
     stagger: machineId % maxStagger
@@ -60,11 +64,11 @@ export const make = Effect.gen(function*() {
 
   /** Computes the phase each time, because a lease can expire at any moment. */
   const phase = (): Phase => {
-    if (!lease.holds(name())) return "WithoutLease"
+    if (!lease.holds(machineLease())) return "WithoutLease"
     return isRunner.isOpen() ? "Runner" : "Unconfirmed"
   }
 
-  const warn = (missing: string) =>
+  const warnOfCutOff = (missing: string) =>
     Effect.logWarning(
       `${self} takes no shards, because it cannot reach most other runners, such as ${missing}. ` +
         "Check its cluster key, its cluster name, its seeds and the network"
@@ -91,13 +95,14 @@ export const make = Effect.gen(function*() {
   const confirm = Effect.gen(function*() {
     const labels = yield* readLabels
     const conflict = yield* reportAnyConflict(labels)
-    const isConfirmed = conflict === undefined && labels.has(label()) && names().every(lease.holds)
-    if (!isConfirmed) yield* lease.release(names())
+    const isConfirmed = conflict === undefined && labels.has(labelLease()) && bothLeases().every(lease.holds)
+    if (!isConfirmed) yield* lease.release(bothLeases())
     return isConfirmed
   })
 
+  /** Opens when the lease on the machine id is gone, so that `maintainLease` does not wait for `idleInterval`. */
   const mayBeLost = Latch.makeUnsafe()
-  yield* Stream.runForEach(lease.changes, () => lease.holds(name()) ? Effect.void : mayBeLost.open).pipe(
+  yield* Stream.runForEach(lease.changes, () => lease.holds(machineLease()) ? Effect.void : mayBeLost.open).pipe(
     Effect.ignore,
     Effect.forkScoped
   )
@@ -118,7 +123,8 @@ export const make = Effect.gen(function*() {
     if (conflict !== undefined) return
     const isAdmitted = admission.mayEnter(runners, formerRunners)
     if (!isAdmitted) return
-    if (!holders.has(name())) yield* lease.acquire(names())
+    if (!holders.has(machineLease())) yield* lease.acquire(bothLeases())
+    // Another runner may have this id, so try a different one next time.
     if (phase() === "WithoutLease") machineId = yield* randomId
   })
 
@@ -136,9 +142,9 @@ export const make = Effect.gen(function*() {
     } else {
       const mayStay = admission.mayStay(runners)
       const mustResign = !mayStay || (yield* announcement.mustResign)
-      if (mustResign) yield* lease.release(names())
+      if (mustResign) yield* lease.release(bothLeases())
     }
-    if (admission.isCutOff && !wasCutOff) yield* warn(runners.missing[0]!)
+    if (admission.isCutOff && !wasCutOff) yield* warnOfCutOff(runners.missing[0]!)
     return { reachesAll: runners.missing.length === 0 }
   })
 
@@ -153,6 +159,7 @@ export const make = Effect.gen(function*() {
       Effect.catch(() => Effect.sleep("1 minute"))
     )
 
+  /** Runs one check, which can change the phase, and then waits until the next check is due. */
   const maintainLease = Effect.fnUntraced(function*(runner: Runner) {
     yield* mayBeLost.close
     if (phase() === "WithoutLease") yield* stopBeingRunner
@@ -171,7 +178,7 @@ export const make = Effect.gen(function*() {
     /** Returns the machine id. It changes if the lease on the id cannot be acquired, as when another runner has it. */
     machineId: () => machineId,
     /** Returns the leases that the runner must extend. */
-    names: () => names().filter(lease.holds),
+    names: () => bothLeases().filter(lease.holds),
     /** Gets the lease in the background, and gets it again after each loss. */
     start: (runner: Runner) =>
       Effect.andThen(
@@ -181,7 +188,7 @@ export const make = Effect.gen(function*() {
     stop: Effect.gen(function*() {
       yield* FiberHandle.clear(leaseLoop)
       yield* stopBeingRunner
-      yield* Effect.ignore(lease.release(names()))
+      yield* Effect.ignore(lease.release(bothLeases()))
     })
   }
 })

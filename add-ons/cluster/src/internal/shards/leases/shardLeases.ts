@@ -29,16 +29,19 @@ const checkInterval = 20
 export const make = Effect.fnUntraced(function*(interval: number) {
   const lease = yield* Lease
   const scope = yield* Effect.scope
+  /** A lease with more than this time left lasts until the next refresh, and until the entities have stopped after it. */
   const margin = interval + stopTime
   /** The shards that Effect Cluster has got, and has not released. */
   const hosted = new Set<string>()
   /** The shards that Effect Cluster has asked for, but has not got. Their leases can still arrive as late grants. */
   const requested = new Set<string>()
   /** The shards that Effect Cluster has asked for since the last call of `releaseUnwanted`. */
-  const wanted = new Set<string>()
-  const hasRequested = Latch.makeUnsafe()
+  const recentlyAsked = new Set<string>()
+  /** Open while late grants are possible, so that an idle runner needs no timer for `releaseUnwanted`. */
+  const cleanupNeeded = Latch.makeUnsafe()
   let request: Fiber.Fiber<void> | undefined
-  let isFailing = false
+  /** Set when `awaitExtension` dies or is interrupted. `holds` then denies all shards, even those with valid leases. */
+  let hasRefreshFailed = false
 
   const isRequesting = () => request !== undefined && request.pollUnsafe() === undefined
 
@@ -64,15 +67,18 @@ export const make = Effect.fnUntraced(function*(interval: number) {
    * entities running until the lease has expired.
    */
   const awaitExtension = Effect.gen(function*() {
-    while (!(yield* areAllValidFor(margin))) {
-      if (!(yield* areAllValidFor(stopTime + checkInterval))) {
+    while (true) {
+      const isExtended = yield* areAllValidFor(margin)
+      if (isExtended) break
+      const hasTimeToWait = yield* areAllValidFor(stopTime + checkInterval)
+      if (!hasTimeToWait) {
         return yield* Effect.die(lockError("the leases of this runner were not extended in time"))
       }
       yield* Effect.sleep(checkInterval)
     }
-    isFailing = false
+    hasRefreshFailed = false
   }).pipe(Effect.onError(() => Effect.sync(() => {
-    isFailing = true
+    hasRefreshFailed = true
   })))
 
   const release = (names: ReadonlyArray<string>) => {
@@ -94,15 +100,16 @@ export const make = Effect.fnUntraced(function*(interval: number) {
   const ask = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
     const hasLateGrant = names.some((name) => requested.has(name) && lease.holds(name))
     for (const name of names) {
-      wanted.add(name)
+      recentlyAsked.add(name)
       if (!hosted.has(name)) requested.add(name)
     }
-    hasRequested.openUnsafe()
+    cleanupNeeded.openUnsafe()
     // Release the late grants for shards that are not in `names`, because each call of `acquire` names all shards that
     // Effect Cluster still wants. A release happens only between two requests to the store, and this line runs at such
     // a moment, just before the next request. The periodic cleanup below (`releaseUnwanted`) is not enough: with a slow
     // store, it nearly always finds a request open, and then does nothing.
     if (!isRequesting()) yield* Effect.forkIn(releaseOthers(new Set(names)), scope, { startImmediately: true })
+    // Return a late grant at once, because the wait for a new request could time out again.
     if (hasLateGrant) return
     if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
     yield* Fiber.await(request!)
@@ -111,24 +118,25 @@ export const make = Effect.fnUntraced(function*(interval: number) {
   /** Releases the late grants that Effect Cluster has not asked for since the last run of this effect. */
   const releaseUnwanted = Effect.suspend(() => {
     if (isRequesting()) return Effect.void
-    const released = releaseOthers(wanted)
-    wanted.clear()
-    if (requested.size === 0) hasRequested.closeUnsafe()
+    const released = releaseOthers(recentlyAsked)
+    recentlyAsked.clear()
+    if (requested.size === 0) cleanupNeeded.closeUnsafe()
     return released
   })
-  yield* Effect.forkScoped(Effect.forever(hasRequested.whenOpen(Effect.delay(releaseUnwanted, 2 * interval))))
+  yield* Effect.forkScoped(Effect.forever(cleanupNeeded.whenOpen(Effect.delay(releaseUnwanted, 2 * interval))))
 
   return {
     /** Returns the leases that the runner must extend. */
     names: () => [...hosted, ...requested].filter(lease.holds),
 
-    holds: (shard: ShardId) => !isFailing && lease.holds(shard.toString()),
+    holds: (shard: ShardId) => !hasRefreshFailed && lease.holds(shard.toString()),
 
     acquire: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
       yield* ask(shards.map(String))
       const valid = yield* leasesValidFor(margin)
       const acquired = shards.filter((shard) => valid.has(String(shard)))
-      if (hosted.size === 0) isFailing = false
+      // A failed refresh no longer matters when Effect Cluster has released all shards that it had then.
+      if (hosted.size === 0) hasRefreshFailed = false
       for (const name of acquired.map(String)) {
         hosted.add(name)
         requested.delete(name)
