@@ -21,7 +21,9 @@ const problem = "the application has a layer of EntityStore, but a durable entit
 /** Records that a provided store or the default store is in use. Fails if the application uses both kinds. */
 export const layer = (choice: Choice) =>
   Layer.effectDiscard(
-    Choices.use((choices) =>
-      choices.add(choice).size === 1 ? Effect.void : fail(new InvalidOption({ option: "EntityStore", problem }))
-    )
+    Choices.use((choices) => {
+      choices.add(choice)
+      const usesBoth = choices.has("provided") && choices.has("default")
+      return usesBoth ? fail(new InvalidOption({ option: "EntityStore", problem })) : Effect.void
+    })
   ).pipe(Layer.provide(layerChoices))

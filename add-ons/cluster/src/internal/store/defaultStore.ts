@@ -16,7 +16,9 @@ import * as SqlStore from "./sqlStore.ts"
 const invalid = (problem: string) => fail(new InvalidOption({ option: "EntityStore", problem }))
 
 const open = Effect.gen(function*() {
-  const { openDatabase, sharedDatabase } = (yield* CurrentRunner)?.databases ?? {}
+  const runner = yield* CurrentRunner
+  // `sharedDatabase` is the database of `databaseUrl`, and `openDatabase` opens a SQLite file.
+  const { openDatabase, sharedDatabase } = runner?.databases ?? {}
   if (sharedDatabase !== undefined) {
     const { cluster, sql } = sharedDatabase
     const store = yield* Effect.catch(SqlStore.make(sql, cluster), ({ message }) => invalid(message))

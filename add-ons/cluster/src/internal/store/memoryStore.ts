@@ -1,4 +1,7 @@
-/** The entity store in memory. As the simplest implementation, it also illustrates the contract in `EntityStore.ts`. */
+/**
+ * The entity store in memory. `contract.ts` defines its operations and the fields of a row. As the simplest
+ * implementation, this file also illustrates that contract.
+ */
 import * as Effect from "effect/Effect"
 import type { Claim, Due, DueQuery, ListQuery, Operations, Receipt, Write } from "./contract.ts"
 
@@ -10,8 +13,26 @@ interface Row {
   value: string | null
   calls: string | null
   isEmpty: boolean
-  expires: number
+  /** The time from which `collect` may clean the row. A claim of an empty row or a write sets it. */
+  expires: number | undefined
 }
+
+/** The earliest timer of an entity. `wake` is its due time. */
+interface Timer extends Due {
+  readonly type: string
+  readonly shard: string
+}
+
+const emptyRow = (type: string, owner: string): Row => ({
+  type,
+  events: new Map(),
+  owner,
+  version: 0,
+  value: null,
+  calls: null,
+  isEmpty: true,
+  expires: undefined
+})
 
 const byKey = (a: Due, b: Due) => {
   if (a.key === b.key) return 0
@@ -26,30 +47,40 @@ const receiptKey = (key: string, id: string) => `${key}\0${id}`
 export const make = (now: () => number): Operations => {
   const rows = new Map<string, Row>()
   const receipts = new Map<string, Receipt>()
-  const timers = new Map<string, Due & { readonly type: string; readonly shard: string }>()
+  const timers = new Map<string, Timer>()
   /** A cache of the sorted keys. It is cleared when a row is added. */
   let sorted: ReadonlyArray<string> | undefined
 
   const claim = ({ keepFor, key, type }: Claim, owner: string) => {
-    const row = rows.get(key) ??
-      { type, events: new Map(), owner, version: 0, value: null, calls: null, isEmpty: true, expires: 0 }
+    const row = rows.get(key) ?? emptyRow(type, owner)
     if (!rows.has(key)) sorted = undefined
     rows.set(key, row)
     row.owner = owner
-    if (row.isEmpty) row.expires = Math.max(row.expires, now() + keepFor)
+    if (row.isEmpty) row.expires = Math.max(row.expires ?? 0, now() + keepFor)
     return { key, version: row.version, value: row.value, calls: row.calls, now: now() }
   }
 
-  const write = ({ calls, expires, isEmpty, key, owner, shard, value, version, wake, ...added }: Write) => {
-    const row = rows.get(key)
-    if (row === undefined || row.owner !== owner || row.version > version) return false
+  const applyWrite = (row: Row, write: Write) => {
+    const { calls, expires, isEmpty, key, shard, value, version, wake } = write
     Object.assign(row, { version, value, calls, isEmpty, expires })
     if (wake === null) timers.delete(key)
     else timers.set(key, { key, wake, shard, type: row.type })
-    for (const event of added.events) row.events.set(event.position, event.value)
-    for (let position = added.trim; position > added.trimmed; position--) row.events.delete(position)
-    for (const receipt of added.receipts) receipts.set(receiptKey(key, receipt.id), receipt)
-    return true
+    for (const event of write.events) row.events.set(event.position, event.value)
+    for (let position = write.trim; position > write.trimmed; position--) row.events.delete(position)
+    for (const receipt of write.receipts) receipts.set(receiptKey(key, receipt.id), receipt)
+  }
+
+  /** Returns the keys of the applied writes. A write of a former owner, or with an older version, is refused. */
+  const writeAll = (writes: ReadonlyArray<Write>) => {
+    const applied: Array<string> = []
+    for (const write of writes) {
+      const row = rows.get(write.key)
+      const isAccepted = row !== undefined && row.owner === write.owner && row.version <= write.version
+      if (!isAccepted) continue
+      applyWrite(row, write)
+      applied.push(write.key)
+    }
+    return applied
   }
 
   const events = ({ after, key, limit, maxLength = Infinity }: Parameters<Operations["events"]>[0]) => {
@@ -87,13 +118,13 @@ export const make = (now: () => number): Operations => {
   }
 
   const collect = (limit: number) => {
-    const expired = <A extends { readonly expires: number }>(records: Map<string, A>) =>
-      [...records].filter(([, { expires }]) => expires <= now()).slice(0, limit)
+    const expired = <A extends Pick<Row, "expires">>(records: Map<string, A>) =>
+      [...records].filter(([, { expires }]) => expires !== undefined && expires <= now()).slice(0, limit)
     const oldRows = expired(rows)
     const oldReceipts = expired(receipts)
     for (const [key, row] of oldRows) {
       if (row.isEmpty) rows.delete(key)
-      else Object.assign(row, { calls: null, expires: Infinity })
+      else Object.assign(row, { calls: null, expires: undefined })
     }
     for (const [key] of oldReceipts) receipts.delete(key)
     return Math.max(oldRows.length, oldReceipts.length)
@@ -101,7 +132,7 @@ export const make = (now: () => number): Operations => {
 
   return {
     claim: (claims, owner) => Effect.sync(() => claims.map((each) => claim(each, owner))),
-    write: (writes) => Effect.sync(() => writes.filter(write).map(({ key }) => key)),
+    write: (writes) => Effect.sync(() => writeAll(writes)),
     receipts: (queries) =>
       Effect.sync(() =>
         queries.flatMap(({ id, key }) => {

@@ -1,4 +1,11 @@
-/** The operations of the entity store as SQL statements. A batch of any size is passed as one JSON parameter. */
+/**
+ * The operations of the entity store as SQL statements. `contract.ts` says what each operation must do, and defines the
+ * fields. `dialect.ts` has the parts that differ between PostgreSQL and SQLite.
+ *
+ * There are three tables. `entities` has one row for each entity, `events` has their histories, and `receipts` has the
+ * replies to calls with an idempotency key. A **batch** holds the inputs of one operation for many entities. It is
+ * passed as one JSON parameter, whatever its size.
+ */
 import * as Effect from "effect/Effect"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { Fragment } from "effect/sql/Statement"
@@ -22,7 +29,10 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
    */
   const upTo = (time: Fragment) => sql`BETWEEN ${integer(Number.MIN_SAFE_INTEGER)} AND ${time}`
 
-  /** Returns a function that turns objects with these fields into a table. */
+  /**
+   * Returns a function that turns objects with these fields into a table. For example, `{ key: "Room/a", id: "x" }` is
+   * sent as `[["Room/a","x"]]`, and the subquery names the two values `key` and `id` again.
+   */
   const batchOf = <C extends Columns>(columns: C) => {
     const names = Object.keys(columns)
     const list = names.map((name, index) => `CAST(item.value ->> ${index} AS ${columns[name]}) AS "${name}"`).join()
@@ -50,6 +60,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
   const receiptBatch = batchOf({ key: "TEXT", id: "TEXT", value: "TEXT", expires: "BIGINT" })
   const queryBatch = batchOf({ key: "TEXT", id: "TEXT" })
 
+  /** Gives each row the new owner, and creates the missing rows. An empty row then stays for at least `keepFor`. */
   const claim = (claims: ReadonlyArray<Claim>, owner: string) =>
     mapRows(
       // SQLite needs a `WHERE` before `ON CONFLICT`
@@ -164,20 +175,25 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
    * Selects the rows of a type by a range of the primary key. For example, the keys of `Room` lie between `Room/` and
    * `Room0`, because the character `0` follows the slash in ASCII.
    */
-  const list = ({ after, limit, type }: ListQuery) =>
-    mapRows(
+  const list = ({ after, limit, type }: ListQuery) => {
+    const firstKey = `${type}/`
+    const endKey = `${type}0`
+    const lowerBound = after === undefined ? sql`key >= ${firstKey}` : sql`key > ${after}`
+    return mapRows(
       read(sql`SELECT key, value FROM ${entities}
-        WHERE ${after === undefined ? sql`key >= ${`${type}/`}` : sql`key > ${after}`} AND key < ${`${type}0`}
+        WHERE ${lowerBound} AND key < ${endKey}
           AND NOT is_empty
         ORDER BY key LIMIT ${integer(limit)}`),
       ([key, value]) => ({ key: String(key), value: String(value) })
     )
+  }
 
   const deleteHistories = (keys: Fragment) =>
     dialect.deleteEvents(
       sql`(SELECT key, 0 AS trimmed, ${integer(Number.MAX_SAFE_INTEGER)} AS trim FROM (${keys}) AS keys)`
     )
 
+  /** Removes expired data in three steps: empty rows with their events, the `calls` of other rows, and receipts. */
   const collect = Effect.fnUntraced(function*(limit: number) {
     const expired = (count: number) =>
       sql`WHERE expires ${upTo(now)} ORDER BY expires LIMIT ${integer(count)} ${skipLocked}`
@@ -188,9 +204,9 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     )
     const cleaned = yield* change(sql`UPDATE ${entities} SET calls = NULL, expires = NULL
       WHERE key IN (SELECT key FROM ${oldest(limit - deleted.length)} WHERE NOT is_empty) RETURNING key`)
-    const forgotten = yield* change(sql`DELETE FROM ${receipts}
+    const deletedReceipts = yield* change(sql`DELETE FROM ${receipts}
       WHERE (key, id) IN (SELECT key, id FROM ${receipts} ${expired(limit)}) RETURNING key`)
-    return Math.max(deleted.length + cleaned.length, forgotten.length)
+    return Math.max(deleted.length + cleaned.length, deletedReceipts.length)
   })
 
   const inspect = (key: string) =>

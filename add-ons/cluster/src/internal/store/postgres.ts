@@ -11,6 +11,8 @@
  * The remedy for both is a write, because a commit that writes something waits until the standby has all earlier
  * commits. So each operation whose result is used includes a write. Claims and repeated writes change their rows again,
  * and queries contain a **barrier**: a dummy write that only causes this wait.
+ *
+ * `dialect.ts` describes the members of the `Dialect` that this file returns.
  */
 import { SqlConnections } from "@effect-gossip/lease/internal"
 import * as Duration from "effect/Duration"
@@ -29,11 +31,15 @@ const spare = 4
 const slowStatement = 50
 
 export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, events, receipts }: Names) {
+  // `dedicated` lends the connection that the store keeps for itself, and `pooled` lends any connection of the pool.
   const { dedicated, pooled } = yield* SqlConnections.postgres(sql, { spare })
 
   /**
-   * The barrier. It writes a dummy receipt that has already expired, if the server has a synchronous standby. A
-   * read-only server refuses the statement in any case.
+   * The barrier. If the server has a synchronous standby, it writes a dummy row to the table `receipts`. A read-only
+   * server refuses the statement in any case.
+   *
+   * The row has an empty key, so it belongs to no entity, and it has already expired. Its id is the process id of the
+   * connection, so that the barriers of two connections do not lock the same row.
    */
   const barrier = sql`INSERT INTO ${receipts} (key, id, value, expires)
     SELECT '', pg_backend_pid(), '', 0 WHERE current_setting('synchronous_standby_names') <> ''
@@ -61,6 +67,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, even
     lockInOrder: (batch) => sql`(SELECT batch.* FROM ${batch} AS batch,
         LATERAL (SELECT FROM ${entities} WHERE key = batch.key FOR NO KEY UPDATE) AS locked OFFSET 0)`,
     skipLocked: sql`FOR UPDATE SKIP LOCKED`,
+    // `ctid` is the physical address of a row. The subquery collects these addresses with one lookup for each key.
     deleteEvents: (bounds) => sql`DELETE FROM ${events} WHERE ctid = ANY (ARRAY(
         SELECT old.ctid FROM ${bounds} AS bound,
         LATERAL (
@@ -73,6 +80,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, even
     peek,
     change: (statement, followUps) => {
       if (followUps === undefined) return commit(statement)
+      // Join all statements into one: `WITH changed AS (...), step0 AS (...) SELECT * FROM changed`.
       const steps = followUps(sql`SELECT key FROM changed`).map((step, index) =>
         sql`${sql(`step${index}`)} AS (${step})`
       )

@@ -15,9 +15,12 @@ import * as Tables from "./tables.ts"
 /** Matches PostgreSQL's error codes for invalid data (22), exceeded limits (54), and errors from triggers (P0). */
 const dataErrors = /^(22|54|P0)/
 
-const isRejected = ({ reason: { _tag, cause } }: SqlError): boolean =>
-  _tag === "ConstraintError" || _tag === "UniqueViolation" ||
-  (Predicate.hasProperty(cause, "code") && dataErrors.test(String(cause.code)))
+/** Whether the database has refused the data itself, so that another attempt with the same data would fail too. */
+const isRejected = ({ reason: { _tag, cause } }: SqlError): boolean => {
+  const violatesConstraint = _tag === "ConstraintError" || _tag === "UniqueViolation"
+  const isDataError = Predicate.hasProperty(cause, "code") && dataErrors.test(String(cause.code))
+  return violatesConstraint || isDataError
+}
 
 const toStoreError = (operation: EntityStoreError["operation"], error: SqlError) =>
   new EntityStoreError({ operation, cause: error.reason.cause ?? error, isRejected: isRejected(error) })
@@ -29,11 +32,11 @@ export const make = Effect.fnUntraced(
   function*(client: SqlClient, cluster: string, format: FormatVersion = entityVersion) {
     const sql = client.withoutTransforms()
     const names = namesOf(sql, cluster)
-    const cause = `use PostgreSQL or SQLite instead of ${client.driver}`
+    const remedy = `use PostgreSQL or SQLite instead of ${client.driver}`
     const dialect = yield* sql.onDialectOrElse({
       pg: () => Postgres.make(sql, names),
       sqlite: () => Effect.succeed(Sqlite.make(sql, names)),
-      orElse: () => Effect.fail(new EntityStoreError({ operation: "open", cause }))
+      orElse: () => Effect.fail(new EntityStoreError({ operation: "open", cause: remedy }))
     })
     yield* Effect.mapError(
       Tables.ensure(sql, names, dialect, format),

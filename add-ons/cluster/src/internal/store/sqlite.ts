@@ -1,4 +1,8 @@
-/** The entity store on SQLite. A file has one writer at a time, so rows need no locks. */
+/**
+ * The entity store on SQLite. A file has one writer at a time, so rows need no locks.
+ *
+ * `dialect.ts` describes the members of the `Dialect` that this file returns.
+ */
 import { SqlConnections } from "@effect-gossip/lease/internal"
 import * as Effect from "effect/Effect"
 import type { SqlClient } from "effect/sql/SqlClient"
@@ -25,9 +29,11 @@ const inTransaction = (connection: Connection, statements: Result) =>
   )
 
 export const make = (sql: SqlClient, { events }: Names): Dialect => {
+  // Both functions lend a connection, and try again while the file is busy. With `fsync`, each commit reaches the disk.
   const reading = SqlConnections.sqlite(sql)
   const writing = SqlConnections.sqlite(sql, { fsync: true })
   const read: Dialect["read"] = (query) => reading((connection) => run(connection, query))
+  /** Returns a subquery that selects the first column of these rows as `key`. */
   const keysOf = (rows: Effect.Success<Result>) =>
     sql`SELECT value AS key FROM json_each(${JSON.stringify(rows.map(([key]) => key))})`
 

@@ -6,6 +6,7 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import { EntityStoreError } from "./contract.ts"
 import type { Dialect, Names } from "./dialect.ts"
 
+/** The columns of the three tables. `Write` in `contract.ts` explains their content. */
 const columnsOf = ({ keyType }: Dialect) => ({
   entities: {
     key: `${keyType} PRIMARY KEY`,
@@ -48,7 +49,7 @@ const checkExisting = Effect.fnUntraced(function*(sql: SqlClient, names: Names, 
 const createMissing = (sql: SqlClient, names: Names, dialect: Dialect) => {
   const { entities, events, receipts } = names
   const columns = columnsOf(dialect)
-  const check = dialect.peek(sql`SELECT 1 FROM ${entities}, ${events}, ${receipts} LIMIT 0`)
+  const failIfMissing = dialect.peek(sql`SELECT 1 FROM ${entities}, ${events}, ${receipts} LIMIT 0`)
   const createAll = dialect.create([
     sql`CREATE TABLE IF NOT EXISTS ${entities} (${SqlColumns.define(sql, columns.entities)})`,
     sql`CREATE TABLE IF NOT EXISTS ${events} (${SqlColumns.define(sql, columns.events)}, PRIMARY KEY (key, position))`,
@@ -59,12 +60,13 @@ const createMissing = (sql: SqlClient, names: Names, dialect: Dialect) => {
   ])
   // If the creation fails, check again whether the tables exist. In PostgreSQL, all but one of several concurrent
   // creations fail.
-  return Effect.catch(check, () => Effect.catch(createAll, (error) => Effect.mapError(check, () => error)))
+  const createOrFind = Effect.catch(createAll, (creationError) => Effect.mapError(failIfMissing, () => creationError))
+  return Effect.catch(failIfMissing, () => createOrFind)
 }
 
 /**
  * Checks the format version of the tables, and fails if this release cannot read the rows. If this release writes a
- * newer version than the tables have, it raises their version, so that releases which cannot read the new rows no
+ * newer version than the tables have, it raises their version. Releases that cannot read the new rows then no
  * longer start.
  *
  * The version is stored as a row in the table of receipts. This row never expires, and its key is empty, so it belongs
