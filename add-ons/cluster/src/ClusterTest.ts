@@ -274,7 +274,7 @@ export const workload: <A, E, R, R2>(
  * @since 0.1.0
  */
 export const isServed = Effect.fnUntraced(function*(simulation: Simulation.Simulation<Services>) {
-  const runners: Array<readonly [RunnerAddress, Sharding["Service"]]> = []
+  const runners: Array<{ readonly address: RunnerAddress; readonly sharding: Sharding["Service"] }> = []
   const rings = new Map<string, HashRing.HashRing<RunnerAddress>>()
   let shardsPerGroup = 0
   for (const name of simulation.running()) {
@@ -282,16 +282,19 @@ export const isServed = Effect.fnUntraced(function*(simulation: Simulation.Simul
     const runner = yield* registration
     if (runner === undefined) return false
     shardsPerGroup = config.shardsPerGroup
-    runners.push([runner.address, yield* simulation.peek(name, Sharding)])
+    const sharding = yield* simulation.peek(name, Sharding)
+    runners.push({ address: runner.address, sharding })
     for (const group of runner.groups) {
       rings.set(group, HashRing.add(rings.get(group) ?? HashRing.make(), runner.address, { weight: runner.weight }))
     }
   }
-  // the same assignment as in `Sharding`
+  // Assign the shards with a hash ring, in the same way as `Sharding` does.
   for (const [group, ring] of rings) {
     for (const [index, assigned] of (HashRing.getShards(ring, shardsPerGroup) ?? []).entries()) {
       const shard = ShardId.make(group, index + 1)
-      if (runners.some(([address, { hasShardId }]) => hasShardId(shard) !== (address === assigned))) return false
+      const hosts = runners.filter(({ sharding }) => sharding.hasShardId(shard))
+      const isOnlyAtAssignedRunner = hosts.length === 1 && hosts[0]!.address === assigned
+      if (!isOnlyAtAssignedRunner) return false
     }
   }
   return runners.length > 0
@@ -334,17 +337,28 @@ export const runnerOf = Effect.fnUntraced(function*(
 export const oneOwner: Invariant.Invariant<Services> = Invariant.watching(
   "a shard has one owner",
   Effect.fnUntraced(function*(simulation) {
-    const pausedUntil = new Map<string, number>()
+    const paused = new Set<string>()
+    const resumedAt = new Map<string, number>()
     yield* simulation.observe((event) => {
-      if (event._tag === "NodePaused") pausedUntil.set(event.node, Infinity)
-      if (event._tag === "NodeResumed") pausedUntil.set(event.node, event.at)
-      if (event._tag === "NodeCrashed") pausedUntil.delete(event.node)
+      if (event._tag === "NodePaused") paused.add(event.node)
+      if (event._tag === "NodeResumed") {
+        paused.delete(event.node)
+        resumedAt.set(event.node, event.at)
+      }
+      if (event._tag === "NodeCrashed") {
+        paused.delete(event.node)
+        resumedAt.delete(event.node)
+      }
     })
+    const hasResumedWithin = (name: string, millis: number) => {
+      const at = resumedAt.get(name)
+      return at !== undefined && simulation.now() < at + millis
+    }
     const check = Effect.gen(function*() {
       const owners = new Map<string, string>()
       for (const name of simulation.running()) {
         const { config, shards } = yield* simulation.peek(name, Runner)
-        if (simulation.now() < (pausedUntil.get(name) ?? -Infinity) + 2 * lockTimes(config).interval) continue
+        if (paused.has(name) || hasResumedWithin(name, 2 * lockTimes(config).interval)) continue
         const { hasShardId } = yield* simulation.peek(name, Sharding)
         for (const shard of shards.filter(hasShardId)) {
           const other = owners.get(shard.toString())

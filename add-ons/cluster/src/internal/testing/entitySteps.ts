@@ -19,6 +19,7 @@ class Hosts
 
 type Method = (payload: unknown, options: unknown) => Effect.Effect<unknown> | Stream.Stream<unknown>
 
+/** Reports each call of a client, as in `calls Join() at Room/lobby`. The library's internal calls are left out. */
 const observeCalls = <Client extends object>(observer: ActionObserver, entity: string, client: Client): Client =>
   new Proxy(client, {
     get: (_, tag) => {
@@ -48,13 +49,15 @@ export const layer = Layer.effect(
     const { id: self } = yield* (yield* Membership).self
     const report = (text: string) => Effect.sync(() => observer.report({ kind: "Move", describe: () => text }))
 
-    const track = Effect.gen(function*() {
+    const reportStartAndStop = Effect.gen(function*() {
       const { entityId, entityType } = yield* CurrentAddress
+      // Leave out the internal entities that only serve to run timers.
       if (isReceiver(entityType)) return
       const entity = `${entityType}/${entityId}`
-      const former = hosts.get(entity) ?? self
+      const former = hosts.get(entity)
       hosts.set(entity, self)
-      yield* report(former === self ? `starts ${entity}` : `takes over ${entity} from ${former}`)
+      const hasMoved = former !== undefined && former !== self
+      yield* report(hasMoved ? `takes over ${entity} from ${former}` : `starts ${entity}`)
       yield* Effect.addFinalizer(() => report(`stops ${entity}`))
     })
 
@@ -63,7 +66,7 @@ export const layer = Layer.effect(
       registerEntity: (entity, build, options) =>
         // The cast is safe, because Effect's entity manager provides the address and the scope.
         // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
-        sharding.registerEntity(entity, Effect.andThen(track, build) as typeof build, options),
+        sharding.registerEntity(entity, Effect.andThen(reportStartAndStop, build) as typeof build, options),
       makeClient: (entity) =>
         Effect.map(
           sharding.makeClient(entity),

@@ -47,7 +47,16 @@ interface Call<A, E> {
 const millis = (input: Duration.Input) => Duration.toMillis(Duration.fromInputUnsafe(input))
 
 /** The limit of each wait for faults and deploys. */
-const atMost = "1 hour"
+const faultTimeout = "1 hour"
+
+/**
+ * Lets the nodes take turns, but skips one after every seven calls. Otherwise, with three nodes and a test that picks
+ * its entity by `index % 3`, each entity would always be called from the same node.
+ */
+const callerOf = (index: number, nodes: ReadonlyArray<string>): string => {
+  const skipped = Math.floor(index / 7)
+  return nodes[(index + skipped) % nodes.length]!
+}
 
 export const run = Effect.fnUntraced(function*<A, E, R, R2>(
   sim: Simulation<R>,
@@ -71,11 +80,8 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
 
   const calls: Array<Call<A, E>> = []
   for (let index = 0; index < count; index++) {
-    yield* waitUntil(() => sim.running().length > 0, atMost)
-    const nodes = sim.running()
-    // Skip a node after every seven calls. Otherwise, with three nodes and a test that picks its entity by `index % 3`,
-    // each entity would always be called from the same node.
-    const node = nodes[(index + Math.floor(index / 7)) % nodes.length]!
+    yield* waitUntil(() => sim.running().length > 0, faultTimeout)
+    const node = callerOf(index, sim.running())
     const start = sim.now()
     const outcome = Effect.map(
       Effect.exit(sim.on(node, makeCall(index))),
@@ -85,10 +91,15 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
     yield* sim.advance(every)
   }
 
-  yield* waitUntil(() => sim.pending().length === 0, atMost)
+  const haveAllFaultsStarted = () => sim.pending().length === 0
+  const haveFaultsAndDeploysEnded = () => sim.quietFor() > 0
+  const haveAllCallsEnded = () => calls.every(({ fiber }) => fiber.pollUnsafe() !== undefined)
+  yield* waitUntil(haveAllFaultsStarted, faultTimeout)
   yield* sim.heal
-  yield* waitUntil(() => sim.quietFor() > 0, atMost)
-  yield* Effect.ignore(waitUntil(() => calls.every(({ fiber }) => fiber.pollUnsafe() !== undefined), endsWithin))
+  yield* waitUntil(haveFaultsAndDeploysEnded, faultTimeout)
+  // Ignore this timeout, because the loop below fails with an error that names the open call.
+  yield* Effect.ignore(waitUntil(haveAllCallsEnded, endsWithin))
+
   const outcomes: Array<Outcome<A, E>> = []
   for (const { fiber, index, node, start } of calls) {
     const exit = fiber.pollUnsafe()
