@@ -61,6 +61,7 @@ export interface Host<S, T, E> {
 /** Everything that one handler adds to a commit. A receipt is the stored reply of a call with an idempotency key. */
 export interface Outcome<S> {
   readonly change?: Change<S> | undefined
+  /** The record with which the entity recognizes a repeat of the call. Its reply is `null` if none is kept. */
   readonly call?: { readonly id: CallId; readonly reply: string | null } | undefined
   readonly receipt?: Omit<Receipt, "expires"> | undefined
 }
@@ -74,7 +75,22 @@ const callSize = 1024
  */
 const minTimerRetention = 7 * 24 * 3600 * 1000
 
-/** Claims the row of an entity, and returns its activation. The activation ends when the scope closes. */
+/** A `TooLarge` error quotes this many characters of a key that is too long. */
+const quotedKeyLength = 100
+
+/** The number of commits that can wait for one reader of `commits`. */
+const maxUnreadCommits = 16
+
+/** Returns the approximate number of bytes that an outcome and its waiting call occupy in memory, without the row. */
+const sizeOfOutcome = <S>({ call, change, receipt }: Outcome<S>): number => {
+  const eventsSize = (change?.events ?? []).reduce((size, event) => size + event.value.length, 0)
+  return callSize + (call?.reply?.length ?? 0) + eventsSize + (receipt?.value.length ?? 0)
+}
+
+/**
+ * Claims the row of an entity, and returns its activation. The activation ends when the scope closes. `onStored` runs
+ * after each write that the store has applied.
+ */
 export const make = Effect.fnUntraced(function*<S, T, E>(
   host: Host<S, T, E>,
   key: string,
@@ -84,11 +100,17 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const { clock, definition, observer, store } = host
   const { callRetention, timeout } = definition
   if (exceeds(key, maxIdSize)) {
-    return yield* fail(new TooLarge({ entity: key.slice(0, 100), part: "id", size: sizeOf(key), limit: maxIdSize }))
+    const entity = key.slice(0, quotedKeyLength)
+    return yield* fail(new TooLarge({ entity, part: "id", size: sizeOf(key), limit: maxIdSize }))
   }
 
+  /**
+   * How long the store keeps the records of calls, and an empty row. A caller may send a repeat for `callRetention`, and
+   * the network may delay that repeat for as long again.
+   */
+  const recordLifetime = 2 * callRetention
   const askedAt = monotonicMillis(clock)
-  const claimed = yield* store.claim({ key, type: typeOf(key), keepFor: Math.ceil(2 * callRetention) }, timeout)
+  const claimed = yield* store.claim({ key, type: typeOf(key), keepFor: Math.ceil(recordLifetime) }, timeout)
   const answeredAt = monotonicMillis(clock)
   /** The current time of the store's clock lies between `earliestNow()` and `latestNow()`. */
   const earliestNow = () => claimed.now + monotonicMillis(clock) - answeredAt
@@ -100,17 +122,20 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const listeners = new Set<Queue.Queue<Change<S>>>()
   const unstored = new UnstoredChanges()
   const lookups = ReceiptLookups.make(store, key, timeout, unstored)
-  /** The row with all changes. `stored` is the newest row that the store has confirmed. */
+  // Each change passes through three versions of the row: `current`, then `sent`, and then `stored`.
+  /** The row with all changes. */
   let current = yield* Row.read(definition, key, claimed.value)
-  let stored = current
-  let version = claimed.version
-  let usedAt = askedAt
-  let submittedAt = askedAt
   /** The row of the newest attempt to write. */
   let sent = current
+  /** The newest row that the store has confirmed. */
+  let stored = current
+  let version = claimed.version
+  /** The time of the claim or of the last commit. Both extend the lifetime of an empty row. */
+  let renewedAt = askedAt
 
   const isLost = () => Deferred.isDoneUnsafe(lost)
 
+  /** Ends the wait at the gate for these groups. A group holds the changes between two attempts to write. */
   const endGroups = (ended: ReadonlyArray<Group>, result: Effect.Effect<void, PersistenceError>) => {
     for (const { size } of ended) host.uncommitted -= size
     for (const { done } of ended) Deferred.doneUnsafe(done, result)
@@ -130,7 +155,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     unstored.beginAttempt()
     calls.prune(earliestNow(), definition.maxSize)
     const trim = current.history.trimmed
-    const expires = latestNow() + 2 * callRetention
+    const expires = latestNow() + recordLifetime
     const receipts = new Map(unstored.receipts().map((receipt) => [receipt.id, receipt]))
     return {
       key,
@@ -151,55 +176,58 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     }
   }
 
-  const onResult = (isWritten: boolean) => {
-    host.monitor.onWrite(isWritten, submittedAt)
-    if (!isWritten && observer !== undefined) Steps.refusal(observer, key)
-    if (!isWritten || isLost()) return giveUpClaim()
+  const onRefused = () => {
+    host.monitor.onRefusedWrite()
+    if (observer !== undefined) Steps.reportRefusal(observer, key)
+    giveUpClaim()
+  }
+
+  const onWritten = (submittedAt: number) => {
+    host.monitor.onWrite(submittedAt)
+    if (isLost()) return giveUpClaim()
     const written = unstored.takeInFlight()
     stored = sent
     if (!unstored.isEmpty) submit()
     const change = { row: stored, events: written.flatMap(({ events }) => events) }
-    if (observer !== undefined) Steps.commit(observer, key, change)
+    if (observer !== undefined) Steps.reportCommit(observer, key, change)
     for (const listener of listeners) Queue.offerUnsafe(listener, change)
     onStored()
     endGroups(written, Effect.void)
   }
 
   const submit = (): void => {
-    submittedAt = monotonicMillis(clock)
+    const submittedAt = monotonicMillis(clock)
     store.writes.submit({
       key,
       timeout,
       input: () => isLost() ? undefined : beginWrite(),
-      onResult,
+      onResult: (isWritten) => isWritten ? onWritten(submittedAt) : onRefused(),
       onGiveUp: () => giveUpClaim(fail(new StoreUnavailable({ entity: key })))
     })
   }
 
   /** Applies an outcome, and starts its write. The caller must hold the mutex. */
-  const commit = ({ call, change, receipt }: Outcome<S>): void => {
+  const commit = (outcome: Outcome<S>): void => {
+    const { call, change, receipt } = outcome
     if (isLost()) return
     current = change?.row ?? current
     version++
-    usedAt = monotonicMillis(clock)
-    if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + 2 * callRetention))
+    renewedAt = monotonicMillis(clock)
+    if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + recordLifetime))
 
-    const isFirst = unstored.isEmpty
+    const startsWrite = unstored.isEmpty
     const group = unstored.openGroup()
-    let size = callSize + (isFirst ? current.text.length : 0) + (call?.reply?.length ?? 0)
-    for (const event of change?.events ?? []) {
-      group.events.push(event)
-      size += event.value.length
-    }
+    for (const event of change?.events ?? []) group.events.push(event)
     if (receipt !== undefined) {
       const retention = Math.max(definition.keyRetention, isTimerKey(receipt.id) ? minTimerRetention : 0)
       group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + retention) })
-      size += receipt.value.length
       lookups.onCommit(receipt)
     }
+    const size = sizeOfOutcome(outcome) + (startsWrite ? current.text.length : 0)
     group.size += size
     host.uncommitted += size
-    if (isFirst) submit()
+    // If a write is already open, its next attempt or the following write carries this change.
+    if (startsWrite) submit()
   }
 
   /** Returns an effect that waits until all changes up to now are stored. */
@@ -211,7 +239,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
 
   /** Emits the stored row, and then each commit once it is stored. A slow reader skips the older commits. */
   const commits = (): Stream.Stream<Change<S>> => Stream.unwrap(Effect.gen(function*() {
-    const queue = yield* Queue.sliding<Change<S>>(16)
+    const queue = yield* Queue.sliding<Change<S>>(maxUnreadCommits)
     yield* Effect.acquireRelease(
       Effect.sync(() => {
         listeners.add(queue)
@@ -243,8 +271,10 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
      * Whether the store may soon delete the row, because it is empty and has not been written for `callRetention`. The
      * entity then needs a new claim before its next write.
      */
-    isExpiring: () =>
-      Row.isEmpty(current) && !mutex.isTaken && unstored.isEmpty && monotonicMillis(clock) - usedAt > callRetention
+    isExpiring: () => {
+      const isIdle = !mutex.isTaken && unstored.isEmpty
+      return isIdle && Row.isEmpty(current) && monotonicMillis(clock) - renewedAt > callRetention
+    }
   }
 })
 

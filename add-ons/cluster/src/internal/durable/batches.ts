@@ -45,6 +45,7 @@ export interface Batches<I, O> {
 }
 
 interface Options<I, O> {
+  /** The maximum number of jobs in a batch. */
   readonly maxJobs: number
   /**
    * The keys of the rows that seem to be locked. Claims and writes lock the same rows, so their batchers share this
@@ -65,11 +66,20 @@ const maxBlockedKeys = 10_000
 /** How often open jobs are checked for their timeouts, in milliseconds. */
 const checkInterval = 100
 
-// times are in milliseconds
+/** The shortest timeout of an attempt in the lane `main`, in milliseconds. */
 const mainTimeout = 2000
+
+/** The shortest timeout of an attempt in the lane `retries`, in milliseconds. */
 const retryTimeout = 500
+
+/** The longest timeout of any attempt, in milliseconds. */
 const maxTimeout = 8000
-const pause = (failures: number) => Math.min(10 * 2 ** failures, 500)
+
+/** An attempt gets `retryTimeout`, plus this multiple of the duration of the last successful attempt. */
+const latencyFactor = 4
+
+/** Returns the pause after a failure: 20 ms after the first one, doubling up to 500 ms. */
+const pauseAfter = (failures: number) => Math.min(10 * 2 ** failures, 500)
 
 const isRejected = (cause: Cause.Cause<unknown>): boolean => {
   const error = Cause.squash(cause)
@@ -88,6 +98,7 @@ class Lane<I, O> {
   /** The jobs without a result, also those in flight, with the times of their submission. */
   readonly open = new Map<Job<I, O>, number>()
   readonly hasWork = Latch.makeUnsafe()
+  /** The number of failed attempts in a row. It determines the pause before the next attempt. */
   failures = 0
   /** The maximum number of jobs in the next batch. */
   batchLength: number
@@ -140,7 +151,8 @@ class Lane<I, O> {
 
   /** Returns the timeout of the next attempt. It grows with `latency`, so that a slow database gets enough time. */
   timeout(latency: number): number {
-    return Math.min(Math.max(this.#minTimeout(this.failures), retryTimeout + 4 * latency), maxTimeout)
+    const wanted = Math.max(this.#minTimeout(this.failures), retryTimeout + latencyFactor * latency)
+    return Math.min(wanted, maxTimeout)
   }
 
   recordSuccess(latency: number, maxJobs: number): void {
@@ -197,7 +209,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
       if (lane.failures === 1 && lane === main) {
         yield* Effect.logWarning("the entity store has failed, so calls wait. Check the database", cause)
       }
-      yield* Effect.sleep(pause(lane.failures))
+      yield* Effect.sleep(pauseAfter(lane.failures))
     }
   )
 
@@ -223,7 +235,8 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     // End the attempt at the latest when all jobs have passed their deadlines. The earliest deadline would be a bad
     // limit: under load, some job is always near its deadline, so after an outage each attempt would be cut short.
     const limit = Math.min(lane.timeout(latency), Math.max(lastDeadline - startedAt, checkInterval))
-    const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
+    const send = Effect.suspend(() => run(batch.map(({ input }) => input)))
+    const exit = yield* Effect.exit(Effect.timeout(send, limit))
     if (Exit.isSuccess(exit)) {
       if (!isWorking()) yield* Effect.logInfo("the entity store answers again")
       latency = monotonicMillis(clock) - startedAt

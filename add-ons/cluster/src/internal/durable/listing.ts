@@ -26,16 +26,21 @@ export const register = Effect.fnUntraced(function*(type: string) {
 })
 
 const storeOf = Effect.fnUntraced(function*(type: string) {
-  const store = hosted.get(yield* Sharding)?.get(type) ??
-    Option.getOrUndefined(yield* Effect.serviceOption(EntityStore))
+  const sharding = yield* Sharding
+  const hostedStore = hosted.get(sharding)?.get(type)
+  if (hostedStore !== undefined) return hostedStore
+  const provided = yield* Effect.serviceOption(EntityStore)
+  if (Option.isSome(provided)) return provided.value
   const remedy = "provide the result of toLayer, or a layer of EntityStore, to the code that calls list"
-  return store ?? (yield* Effect.die(new Error(`this process has no store for the entity ${type}: ${remedy}`)))
+  return yield* Effect.die(new Error(`this process has no store for the entity ${type}: ${remedy}`))
 })
 
+/** The pauses after a failed query: 100 ms, doubling up to 1 s. Only the timeout of `list` ends the attempts. */
 const retries = Schedule.min([Schedule.exponential(100), Schedule.spaced("1 second")])
 
 const Size = Schema.Struct({ limit: OptionSchema.integer(100, { minimum: 1, maximum: 1000 }) })
 
+/** Returns the function `list` of a durable entity. `timeout` limits the time for one page, in milliseconds. */
 export const make =
   <S, T, E>(type: string, formats: Formats<S, T, E>, timeout: number) => (options: ListOptions = {}) =>
     Effect.gen(function*() {
@@ -47,12 +52,14 @@ export const make =
       // Query until the page is full. One query may not be enough, because the store also returns deleted entities that
       // still have timers.
       while (true) {
+        // Ask for one more row than fits, to learn whether another page follows.
         const query = { type: escapeType(type), after, limit: limit + 1 }
         const rows = yield* Effect.orDie(Effect.retry(Effect.tapError(store.list(query), Effect.logDebug), retries))
         for (const { key, value } of rows) {
           const row = yield* Effect.result(Row.read(formats, key, value))
           if (Result.isSuccess(row) && Row.isDeleted(row.success)) continue
-          if (entities.length + unreadable.length === limit) return { entities, unreadable, next: idOf(after!) }
+          const isPageFull = entities.length + unreadable.length === limit
+          if (isPageFull) return { entities, unreadable, next: idOf(after!) }
           if (Result.isSuccess(row)) entities.push({ id: idOf(key), state: row.success.state.value })
           else unreadable.push({ id: idOf(key), reason: row.failure.cause as Reason })
           after = key

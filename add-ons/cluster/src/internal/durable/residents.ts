@@ -1,9 +1,14 @@
 /**
- * Keeps the loaded entities of one type, the **residents**, in memory while Effect Cluster or a timer's wake-up holds
- * them.
+ * Keeps the loaded entities of one type, the **residents**, in memory. Two counts decide how long an entity stays:
  *
- * If more than `limit` entities are loaded, the one that has been idle for the longest time is unloaded, and gives up
- * its claim (the right to write its row). If an entity has lost its claim for any reason, its next use loads it again.
+ * - A **holder** may need the entity. Effect Cluster holds it from its first call until its idle time has ended, and
+ *   the runner holds it while its timers run. An entity without a holder is removed.
+ * - A **user** needs the entity now: it is an open call, an open stream or a run of due timers. An entity without a
+ *   user is **idle**.
+ *
+ * If more than `limit` entities are loaded, the one that has been idle for the longest time is unloaded. It then gives
+ * up its **claim** (the right to write its row). If an entity has lost its claim for any reason, its next use loads it
+ * again.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import type * as Context from "effect/Context"
@@ -25,11 +30,12 @@ interface Resident {
 
 interface Entry<A> {
   holders: number
-  /** The number of open calls, streams and wake-ups that use the entity. */
   users: number
   /** The fiber that loads the entity, and keeps its scope open until the claim is lost. */
   fiber?: Fiber.Fiber<unknown, unknown>
+  /** The result of the running load, for which all users wait. */
   loading?: Deferred.Deferred<A, PersistenceError> | undefined
+  /** The result of the last successful load, until the entity is unloaded. It may have lost its claim. */
   resident?: A | undefined
 }
 
@@ -78,7 +84,8 @@ export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
     }
   }
 
-  const use = (entry: Entry<A>) => {
+  /** Counts a user until the current scope closes. */
+  const addUser = (entry: Entry<A>) => {
     const count = (change: number) =>
       Effect.sync(() => {
         entry.users += change
@@ -88,7 +95,7 @@ export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
     return Effect.uninterruptible(Effect.andThen(count(1), Scope.use((scope) => addFinalizer(scope, count(-1)))))
   }
 
-  const start = <R>(key: string, entry: Entry<A>, { context, load }: Loader<A, R>) => {
+  const startLoad = <R>(key: string, entry: Entry<A>, { context, load }: Loader<A, R>) => {
     const loading = Deferred.makeUnsafe<A, PersistenceError>()
     entry.loading = loading
     const finish = (exit: Exit.Exit<A, PersistenceError>) => {
@@ -98,12 +105,12 @@ export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
       return Deferred.done(loading, exit)
     }
     // Wait for the former fiber, so that the finalizers of its handlers run before the new handlers are built.
-    const former = entry.fiber === undefined ? Effect.void : Fiber.await(entry.fiber)
-    const live = Effect.andThen(former, load(key)).pipe(
+    const awaitFormerFiber = entry.fiber === undefined ? Effect.void : Fiber.await(entry.fiber)
+    const loadAndKeep = Effect.andThen(awaitFormerFiber, load(key)).pipe(
       Effect.onExit(finish),
       Effect.flatMap(({ activation }) => activation.awaitLoss)
     )
-    entry.fiber = Effect.runForkWith(context)(Effect.scoped(Effect.andThen(Effect.yieldNow, live)))
+    entry.fiber = Effect.runForkWith(context)(Effect.scoped(Effect.andThen(Effect.yieldNow, loadAndKeep)))
     return loading
   }
 
@@ -114,12 +121,17 @@ export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
     entry.holders++
     let isHeld = true
     return {
-      get: Effect.flatMap(use(entry), () => {
+      get: Effect.flatMap(addUser(entry), () => {
         if (!isHeld) return askCallerToRepeat
         const { resident } = entry
-        if (resident?.activation.isExpiring() === true) resident.activation.giveUpClaim()
-        if (resident?.activation.isLost() === false) return Effect.succeed(resident)
-        return Deferred.await(entry.loading ?? start(key, entry, loader))
+        if (resident !== undefined) {
+          const { activation } = resident
+          // The store may soon delete an expiring row. So load the entity again, because a new claim renews the row.
+          if (activation.isExpiring()) activation.giveUpClaim()
+          if (!activation.isLost()) return Effect.succeed(resident)
+        }
+        const loading = entry.loading ?? startLoad(key, entry, loader)
+        return Deferred.await(loading)
       }),
       release: Effect.suspend(() => {
         isHeld = false

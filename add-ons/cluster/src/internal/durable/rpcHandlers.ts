@@ -1,6 +1,10 @@
 /**
  * The handlers that Effect Cluster gets for a durable entity. Each one loads the entity if necessary. It then runs the
  * application's handler (the **user handler**), or answers an internal request for the entity's state or events.
+ *
+ * A user handler needs two rights. The **lock** of the shard lets this runner run the entity. The **claim**, which the
+ * runner gets when it loads the entity, lets it write the entity's row (see `activation.ts`). A call also waits for
+ * the entity's **mutex**, so that the handlers run one at a time.
  */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import type { Clock } from "effect/Clock"
@@ -44,7 +48,10 @@ const methodOf = (rpc: Rpc.AnyWithProps): Method =>
     ? { _tag: "Stream", tag: rpc._tag }
     : { _tag: "Call", tag: rpc._tag, codecs: Calls.codecsOf(rpc) }
 
-/** Returns whether a handler has used `Rpc.fork` or `Rpc.uninterruptible`. A wrapper without options keeps both flags. */
+/**
+ * Returns the flags `fork` and `uninterruptible`, which a handler sets with `Rpc.fork` and `Rpc.uninterruptible`.
+ * `Rpc.wrap({})` changes no flag. It only makes sure that the result has a wrapper from which they can be read.
+ */
 const wrapperOptionsOf = (result: Rpc.WrapperOr<Calls.Result>) => Rpc.wrap({})(result)
 
 /** Turns an exception of the handler into an effect that dies, so that it is reported like any other defect. */
@@ -60,6 +67,40 @@ const callHandler = <A extends object>(
   }
 }
 
+/** Returns the entity, and loads it if necessary. */
+type GetEntity<S, T, E> = Residents.Hold<LoadedEntity<S, T, E>>["get"]
+
+const serveStream = <S, T, E>(get: GetEntity<S, T, E>, tag: string, request: Request) => {
+  // Check the lock after the load, because it can expire while the entity loads.
+  const getWithLock = Effect.tap(get, ({ awaitShardLock }) => awaitShardLock)
+  return Stream.unwrap(Effect.map(getWithLock, ({ activation, userHandlers }) => {
+    const result: StreamResult = Rpc.unwrap(callHandler<StreamResult>(userHandlers, tag, request))
+    const stream = Effect.isEffect(result) ? Stream.unwrap(Effect.map(result, Stream.fromQueue)) : result
+    return Calls.runStream(activation, stream)
+  }))
+}
+
+const serveCall = <S, T, E>(
+  get: GetEntity<S, T, E>,
+  codecs: Calls.Call["codecs"],
+  request: Request,
+  arrivedAt: number
+) =>
+  Effect.flatMap(get, ({ activation, awaitShardLock, call, userHandlers }) => {
+    const result: Rpc.WrapperOr<Calls.Result> = callHandler<Calls.Result>(userHandlers, codecs.tag, request)
+    const { fork, uninterruptible } = wrapperOptionsOf(result)
+    const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
+    // End the handler when the claim is lost. The loss closes the scope in which the handlers were built. A handler
+    // that waits for a resource of that scope could otherwise wait forever.
+    const untilLoss = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
+    // Check the lock right before the handler starts, because it can expire while the call waits for the mutex. Wait
+    // outside of the race, where the stop of the entity can also interrupt the wait of an uninterruptible call.
+    const handler = Effect.andThen(awaitShardLock, untilLoss)
+    const { headers, payload } = request
+    const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
+    return protect(run)
+  })
+
 /** Returns the effect that builds the handlers of one entity. `holdEntity` keeps an entity in memory. */
 export const make = <S, T, E>(
   type: string,
@@ -72,6 +113,7 @@ export const make = <S, T, E>(
     const context = yield* Effect.context<Entity.CurrentAddress>()
     const address = yield* Entity.CurrentAddress
     const current = yield* CurrentActivation
+    // Tell the runner that a call to this entity can safely be repeated after a move.
     if (current !== undefined) current.isDurable = true
     let hold: ReturnType<typeof holdEntity> | undefined
     yield* Effect.addFinalizer(() => hold?.release ?? Effect.void)
@@ -80,37 +122,12 @@ export const make = <S, T, E>(
       return hold.get
     })
 
-    // The lock can expire while the entity loads.
-    const getWithLock = Effect.tap(get, ({ awaitShardLock }) => awaitShardLock)
-
-    const serveStream = (tag: string) => (request: Request) =>
-      Stream.unwrap(Effect.map(getWithLock, ({ activation, userHandlers }) => {
-        const result: StreamResult = Rpc.unwrap(callHandler<StreamResult>(userHandlers, tag, request))
-        const stream = Effect.isEffect(result) ? Stream.unwrap(Effect.map(result, Stream.fromQueue)) : result
-        return Calls.runStream(activation, stream)
-      }))
-
-    const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
-      if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(type, address.entityId), tag)
-      const arrivedAt = monotonicMillis(clock)
-      return Effect.flatMap(get, ({ activation, awaitShardLock, call, userHandlers }) => {
-        const result: Rpc.WrapperOr<Calls.Result> = callHandler<Calls.Result>(userHandlers, tag, request)
-        const { fork, uninterruptible } = wrapperOptionsOf(result)
-        const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
-        // End the handler when the claim is lost. The loss closes the scope in which the handlers were built. A handler
-        // that waits for a resource of that scope could otherwise wait forever.
-        const untilLoss = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
-        // Check the lock right before the handler starts, because it can expire while the call waits for the mutex. Wait
-        // outside of the race, where the stop of the entity can also interrupt the wait of an uninterruptible call.
-        const handler = Effect.andThen(awaitShardLock, untilLoss)
-        const { headers, payload } = request
-        const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
-        return protect(run)
-      })
+    const serve = (method: Method) => (request: Request) => {
+      if (method._tag === "Stream") return serveStream(get, method.tag, request)
+      // The caller sets this header after two runners have died while they had the call.
+      if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(type, address.entityId), method.tag)
+      return serveCall(get, method.codecs, request, monotonicMillis(clock))
     }
-
-    const serve = (method: Method) =>
-      method._tag === "Call" ? serveCall(method.tag, method.codecs) : serveStream(method.tag)
 
     return {
       ...Object.fromEntries(methods.map((method) => [method.tag, serve(method)])),

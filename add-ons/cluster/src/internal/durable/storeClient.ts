@@ -3,6 +3,9 @@
  *
  * A **claim** makes this process the owner of an entity's row. A **receipt** is the stored reply of a call with an
  * idempotency key.
+ *
+ * Each kind of operation has its own batches (see `batches.ts`). Their function `run` makes one attempt, and returns a
+ * function that finds the result for each input of the batch.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
@@ -13,6 +16,14 @@ import { makeIds } from "../names.ts"
 import * as Batches from "./batches.ts"
 
 type Store = EntityStore["Service"]
+type ReceiptQuery = Parameters<Store["receipts"]>[0][number]
+type EventQuery = Parameters<Store["events"]>[0]
+
+/** The maximum number of claims, writes or receipt queries in one batch. */
+const maxBatchLength = 256
+
+/** The store reads the events of only one entity in each query. So such a batch consists of concurrent queries. */
+const maxEventQueries = 4
 
 /** Sorts a batch by key. All processes then lock rows in the same order, so their statements cannot deadlock. */
 const sorted = <A extends { readonly key: string }>(inputs: ReadonlyArray<A>) =>
@@ -21,6 +32,7 @@ const sorted = <A extends { readonly key: string }>(inputs: ReadonlyArray<A>) =>
 const sizeOfWrite = ({ calls, events, receipts, value }: Write) =>
   [...events, ...receipts].reduce((size, record) => size + record.value.length, value.length + calls.length)
 
+/** Turns `submit` into an effect that waits for the result. An interruption cancels all further attempts. */
 const asEffect =
   <I extends { readonly key: string }, O>({ submit }: Batches.Batches<I, O>) => (input: I, timeout: number) =>
     Effect.callback<O, PersistenceError>((resume) => {
@@ -40,24 +52,26 @@ const asEffect =
 export const make = Effect.fnUntraced(function*(store: Store) {
   const newId = yield* makeIds
 
+  /** The rows that seem to be locked in the database. Such a lock blocks both claims and writes. */
   const blockedKeys = new Set<string>()
 
   const claims = yield* Batches.make({
     blockedKeys,
-    maxJobs: 256,
+    maxJobs: maxBatchLength,
     run: Effect.fnUntraced(function*(inputs: ReadonlyArray<Claim>) {
       // Use a new fencing token for each attempt. Suppose that all attempts had the same token, and that a delayed one
       // reached the store after another runner had claimed the row. That attempt would restore this runner's token, and
       // this runner could then overwrite the newer state.
       const owner = newId()
-      const rows = new Map((yield* store.claim(sorted(inputs), owner)).map((row) => [row.key, row]))
+      const claimed = yield* store.claim(sorted(inputs), owner)
+      const rows = new Map(claimed.map((row) => [row.key, row]))
       return ({ key }: Claim) => ({ ...rows.get(key)!, owner })
     })
   })
 
   const writes = yield* Batches.make({
     blockedKeys,
-    maxJobs: 256,
+    maxJobs: maxBatchLength,
     sizeOf: sizeOfWrite,
     run: (inputs: ReadonlyArray<Write>) =>
       Effect.map(store.write(sorted(inputs)), (keys) => {
@@ -66,8 +80,8 @@ export const make = Effect.fnUntraced(function*(store: Store) {
       })
   })
 
-  const receipts = yield* Batches.make<Parameters<Store["receipts"]>[0][number], string | undefined>({
-    maxJobs: 256,
+  const receipts = yield* Batches.make<ReceiptQuery, string | undefined>({
+    maxJobs: maxBatchLength,
     run: (inputs) =>
       Effect.map(
         store.receipts(inputs),
@@ -75,8 +89,8 @@ export const make = Effect.fnUntraced(function*(store: Store) {
       )
   })
 
-  const events = yield* Batches.make<Parameters<Store["events"]>[0], ReadonlyArray<StoredEvent>>({
-    maxJobs: 4,
+  const events = yield* Batches.make<EventQuery, ReadonlyArray<StoredEvent>>({
+    maxJobs: maxEventQueries,
     run: (inputs) =>
       Effect.map(
         Effect.forEach(inputs, store.events, { concurrency: "unbounded" }),

@@ -1,4 +1,9 @@
-/** Watches the operations of an entity store. It traces the commits, and raises a problem while the store fails. */
+/**
+ * Watches the operations of an entity store. It traces the commits, and raises a problem while the store fails.
+ *
+ * For example, all writes fail from second 0 on, and are repeated. From second 4 on, the status of the node shows the
+ * problem `EntityStoreFails`. The problem ends when a write succeeds, or after 10 s without another attempt.
+ */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -20,7 +25,8 @@ class OperationHealth {
   #tryingSince: number | undefined
 
   onStart(now: number): void {
-    if (this.#tryingSince === undefined || this.#lastTriedAt(now) === undefined) this.#tryingSince = now
+    const continuesEarlierAttempts = this.#tryingSince !== undefined && this.#lastTriedAt(now) !== undefined
+    if (!continuesEarlierAttempts) this.#tryingSince = now
     this.#running++
   }
 

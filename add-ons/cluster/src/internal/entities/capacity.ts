@@ -24,15 +24,19 @@ import { addressKey } from "./openCalls.ts"
 /** After the limit was reached, the node reports the problem `TooManyEntities` for this many milliseconds. */
 const problemTime = 60_000
 
-/** Returns the limit, and the function `onReached`, which reports that the limit is reached. */
+interface Runner {
+  readonly id: string
+  readonly status: Status["Service"]
+  readonly maxResidentEntities: number | "unbounded"
+}
+
+/**
+ * Returns the limit, and the function `onReached`, which reports the problem `TooManyEntities`. `about` and
+ * `consequence` are parts of its message.
+ */
 export const makeEntityLimit = Effect.fnUntraced(function*(
-  { id, maxResidentEntities, status }: {
-    id: string
-    status: Status["Service"]
-    maxResidentEntities: number | "unbounded"
-  },
-  about: string,
-  consequence: string
+  { id, maxResidentEntities, status }: Runner,
+  { about, consequence }: { readonly about: string; readonly consequence: string }
 ) {
   const clock = yield* Clock
   const limit = maxResidentEntities === "unbounded" ? Infinity : maxResidentEntities
@@ -68,10 +72,16 @@ export const defaultEntityLimit: EntityLimit = {
 export class EntityCapacity
   extends Context.Service<EntityCapacity>()("@effect-gossip/cluster/internal/entities/capacity/EntityCapacity", {
     make: Effect.gen(function*() {
-      const { id } = yield* (yield* Membership).self
-      const node = { ...(yield* ShardingConfig), id, status: yield* Status }
-      const { limit, onReached } = yield* makeEntityLimit(node, "non-durable entities", "no more of them can start")
-      const types = new Set<string>()
+      const membership = yield* Membership
+      const { id } = yield* membership.self
+      const { maxResidentEntities } = yield* ShardingConfig
+      const status = yield* Status
+      const { limit, onReached } = yield* makeEntityLimit(
+        { id, maxResidentEntities, status },
+        { about: "non-durable entities", consequence: "no more of them can start" }
+      )
+      const plainTypes = new Set<string>()
+      /** The occupied places. The holders of a place are its running entity, and the calls on their way to it. */
       const places = new Map<string, { readonly address: EntityAddress; holders: number }>()
       const shouldRead = Latch.makeUnsafe()
 
@@ -95,25 +105,23 @@ export class EntityCapacity
       return {
         /** Marks a type as plain. Returns the effect that holds the place of an entity until its scope closes. */
         register: (type: string) => {
-          types.add(type)
-          return Effect.flatMap(
-            Effect.context<never>(),
-            (context) =>
-              Effect.acquireRelease(Effect.sync(() => take(Context.getUnsafe(context, CurrentAddress))), (end) => end)
-          )
+          plainTypes.add(type)
+          return Effect.flatMap(Effect.context<never>(), (context) => {
+            const takePlace = Effect.sync(() => take(Context.getUnsafe(context, CurrentAddress)))
+            return Effect.acquireRelease(takePlace, (giveBack) => giveBack)
+          })
         },
 
         /** Refuses a call that needs a place, if none is free. The call holds the place until its entity has started. */
-        admit: <E>(address: EntityAddress, send: Effect.Effect<void, E>): Effect.Effect<void, E | MailboxFull> =>
-          !types.has(address.entityType) ? send : Effect.acquireUseRelease(
-            Effect.suspend(() => {
-              if (places.size < limit || places.has(addressKey(address))) return Effect.succeed(take(address))
-              onReached()
-              return Effect.fail(new MailboxFull({ address }))
-            }),
-            () => send,
-            (end) => end
-          ),
+        admit: <E>(address: EntityAddress, send: Effect.Effect<void, E>): Effect.Effect<void, E | MailboxFull> => {
+          if (!plainTypes.has(address.entityType)) return send
+          const takeOrRefuse = Effect.suspend(() => {
+            if (places.size < limit || places.has(addressKey(address))) return Effect.succeed(take(address))
+            onReached()
+            return Effect.fail(new MailboxFull({ address }))
+          })
+          return Effect.acquireUseRelease(takeOrRefuse, () => send, (giveBack) => giveBack)
+        },
 
         /**
          * Wraps a message storage, so that a read returns no more messages than there are free places, because each
@@ -124,12 +132,14 @@ export class EntityCapacity
           unprocessedMessages: Effect.fnUntraced(function*(shards, options) {
             const free = limit - places.size
             if (free >= (options?.limit ?? Infinity)) return yield* storage.unprocessedMessages(shards, options)
-            if (free <= 0) onReached()
-            const bound = free > 0
-              ? { limit: free }
-              : { addresses: Array.from(places.values(), (each) => each.address) }
-            const messages = yield* storage.unprocessedMessages(shards, { ...options, ...bound })
-            if (messages.length === bound.limit) shouldRead.openUnsafe()
+            if (free <= 0) {
+              onReached()
+              const addresses = Array.from(places.values(), (place) => place.address)
+              return yield* storage.unprocessedMessages(shards, { ...options, addresses })
+            }
+            const messages = yield* storage.unprocessedMessages(shards, { ...options, limit: free })
+            const mayHaveMore = messages.length === free
+            if (mayHaveMore) shouldRead.openUnsafe()
             return messages
           })
         }),
@@ -148,9 +158,13 @@ export class EntityCapacity
 
 /** Turns off Effect's own limit, and applies `limitReads` to the storage. Provide this layer to `Sharding.layer`. */
 export const layerUnbounded = Layer.effectContext(Effect.gen(function*() {
-  const storage = yield* MessageStorage.MessageStorage
+  let storage = yield* MessageStorage.MessageStorage
   // Do not wrap the no-op storage, because Effect Cluster recognizes it by its identity.
-  const limited = storage === MessageStorage.noop ? storage : (yield* EntityCapacity).limitReads(storage)
-  const config = Context.make(ShardingConfig, { ...(yield* ShardingConfig), maxResidentEntities: "unbounded" })
-  return Context.add(config, MessageStorage.MessageStorage, limited)
+  if (storage !== MessageStorage.noop) {
+    const capacity = yield* EntityCapacity
+    storage = capacity.limitReads(storage)
+  }
+  const config = yield* ShardingConfig
+  const unbounded = Context.make(ShardingConfig, { ...config, maxResidentEntities: "unbounded" })
+  return Context.add(unbounded, MessageStorage.MessageStorage, storage)
 }))

@@ -1,9 +1,12 @@
 /**
  * Searches for the receipts of one entity. A **receipt** is the stored reply of a call with an idempotency key.
  *
- * A search starts before its call has the entity's mutex, so that the queries of all waiting calls can share one batch.
- * The store's answer can therefore be outdated when the handler starts. So if the entity commits a receipt with the same
- * id meanwhile, that receipt replaces the answer.
+ * A search starts before its call has the entity's mutex (exclusive access), so that the queries of all waiting calls
+ * can share one batch. The store's answer can therefore be outdated when the handler starts. So if the entity commits a
+ * receipt with the same id meanwhile, that receipt replaces the answer.
+ *
+ * For example, two calls with the key `abc` arrive together, and neither query finds a receipt. The first call runs,
+ * and commits its receipt. The second call must see this receipt, because it would otherwise run too.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Deferred from "effect/Deferred"
@@ -21,7 +24,10 @@ export interface Lookup {
   readonly end: Effect.Effect<unknown>
 }
 
-/** `key` names the entity, and `timeout` limits each query, in milliseconds. */
+/**
+ * `key` names the entity, and `timeout` limits each query, in milliseconds. `unstored` has the receipts that the entity
+ * has committed in memory, but that a query may not find yet.
+ */
 export const make = (store: StoreClient, key: string, timeout: number, unstored: UnstoredChanges) => {
   const lookups = new Set<{ readonly id: string; value: Lookup["value"] }>()
 
@@ -30,6 +36,7 @@ export const make = (store: StoreClient, key: string, timeout: number, unstored:
     const answer = Deferred.makeUnsafe<string | undefined, PersistenceError>()
     const lookup = { id, value: inMemory === undefined ? Deferred.await(answer) : Effect.succeed(inMemory.value) }
     lookups.add(lookup)
+    // The input `undefined` cancels the query.
     const needsQuery = () => inMemory === undefined && lookups.has(lookup)
     store.receipts.submit({
       key,

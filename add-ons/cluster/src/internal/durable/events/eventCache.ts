@@ -1,6 +1,9 @@
 /**
- * The recent events of one entity, decoded once for all its followers in this process. A **cursor** names a position in
- * the entity's history. The cache maps each cursor to the event after it, so the events form a chain.
+ * The recent events of one entity, decoded once for all its **followers** (the readers of its events) in this process.
+ *
+ * A **cursor** names a position in the entity's history. The cache maps each cursor to the event after it, so the events
+ * form a chain. For example, the key `abc-16` leads to the event with the cursor `abc-17`, which is the key of the next
+ * event. The events arrive in **pages**, which are batches of consecutive events.
  */
 import * as Arr from "effect/Array"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -62,8 +65,10 @@ export class EventCache<A> {
   }
 
   /**
-   * Drops all events that lead to a cursor which the entity has refused. If the database has lost these events, a
-   * follower would otherwise go from the stored state through the cache to this cursor, and get another gap.
+   * Drops all events that lead to a cursor. Call it if the entity's history does not continue at this cursor.
+   *
+   * For example, the database has lost the events 16 and 17. A follower at 17 is refused, and starts again with the
+   * stored state, at 15. The cache would otherwise lead it to 17 again, where it would be refused once more.
    */
   dropUpTo(cursor: string): void {
     const previousOf = new Map(Array.from(this.#entries, ([previous, entry]) => [entry.cursor, previous]))
@@ -73,8 +78,8 @@ export class EventCache<A> {
   }
 
   /**
-   * Drops the event after `startCursor`. Call this method whenever a follower may start there, because the store may have
-   * replaced the entity's row with a new one, whose history starts at the same cursor.
+   * Drops the event after `startCursor`, the cursor at which every history begins. Call this method whenever a follower
+   * may start there. The store may have replaced the entity's row, so the cached event may belong to a former history.
    */
   dropStart(): void {
     this.#drop(startCursor)

@@ -4,6 +4,9 @@
  *
  * Events have the positions 1, 2, 3 and so on. A follower names a position with a **cursor**, such as `<epoch>-17`. The
  * epoch is a unique id of the entity's row, so a cursor never matches a row that was created later.
+ *
+ * The row stores the bounds of the history: it has the events after the position `trimmed`, up to `last`. The entity's
+ * last deletion has the position `deleted`. All functions take an `activation`, which is the entity in memory.
  */
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
@@ -12,9 +15,10 @@ import type { Page } from "../../messages/protocol.ts"
 import type { DurableActivation } from "../activation.ts"
 import type { History } from "../state/row.ts"
 
+/** A **page** is one batch of events for a follower. It has at most this many events. */
 const maxEvents = 256
 
-/** A page (one batch of events for a follower) takes no further event once it has this many characters. */
+/** A page takes no further event once it has this many characters. */
 const maxLength = 128 * 1024
 
 /** The cursor before the first event of any history. It needs no epoch, because it stands for no event. */
@@ -69,7 +73,8 @@ export const read = Effect.fnUntraced(
   function*<S, T, E>(activation: DurableActivation<S, T, E>, cursor: string | null) {
     const { host: { definition, store }, key } = activation
     const { history } = activation.stored()
-    const after = cursor === null ? Math.max(history.trimmed, history.deleted) : positionOf(history, cursor)
+    const wantsOldest = cursor === null
+    const after = wantsOldest ? Math.max(history.trimmed, history.deleted) : positionOf(history, cursor)
     if (after === undefined) return null
     if (after === history.last) return pageOf(history, [])
     const events = yield* store.events(
@@ -77,11 +82,16 @@ export const read = Effect.fnUntraced(
       definition.timeout
     )
     // Check that the first event is still there, because a newer commit may have trimmed the history during the query.
-    if (cursor !== null && events[0]?.position !== after + 1) return null
+    const hasNextEvent = events[0]?.position === after + 1
+    if (!wantsOldest && !hasNextEvent) return null
     return pageOf(history, events.filter(({ position }) => position <= history.last))
   }
 )
 
+/**
+ * Emits an empty page, and then a page for each stored commit that adds events or changes the state. The stream is
+ * interrupted when this runner no longer owns the entity's row.
+ */
 export const watch = <S, T, E>(activation: DurableActivation<S, T, E>): Stream.Stream<Page> =>
   activation.commits().pipe(
     Stream.changesWith((a, b) => a.row.history.last === b.row.history.last && a.row.state === b.row.state),

@@ -4,11 +4,15 @@ export type List = ReadonlyArray<unknown>
 
 export const isList = (json: unknown): json is List => Array.isArray(json)
 
+/** A rule that gives an element an identity, such as its `id`. It returns `undefined` if it does not apply. */
 type Identify = (element: unknown, index: number) => string | undefined
 
 /**
  * Returns for each element of `after` the index of the same element in `before`, if there is one. The rules apply in
  * order. Each rule matches the elements that are still unmatched, and for which it returns the same identity.
+ *
+ * For example, `["a", "b"]` has become `["b", "c"]`. A rule that returns the value gives `[1, undefined]`: `"b"` had
+ * the index 1, and `"c"` is new.
  */
 export const matchElements = (
   before: List,
@@ -18,7 +22,7 @@ export const matchElements = (
   const unmatched = new Set(before.keys())
   const matches: Array<number | undefined> = []
   for (const identify of rules) {
-    const candidates = new Map<string | undefined, Array<number>>()
+    const candidates = new Map<string, Array<number>>()
     for (const index of unmatched) {
       const identity = identify(before[index], index)
       if (identity === undefined) continue
@@ -26,8 +30,10 @@ export const matchElements = (
       candidates.get(identity)?.push(index)
     }
     for (const [index, element] of after.entries()) {
-      matches[index] ??= candidates.get(identify(element, index))?.shift()
-      const match = matches[index]
+      if (matches[index] !== undefined) continue
+      const identity = identify(element, index)
+      const match = identity === undefined ? undefined : candidates.get(identity)?.shift()
+      matches[index] = match
       if (match !== undefined) unmatched.delete(match)
     }
   }

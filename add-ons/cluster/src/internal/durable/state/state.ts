@@ -2,6 +2,7 @@
  * Implements the `State` that the handlers of a durable entity use. Each running handler has its own draft, which
  * collects its uncommitted changes. An operation goes to the draft of the handler in whose fiber it runs.
  */
+import * as Arr from "effect/Array"
 import * as DateTime from "effect/DateTime"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -22,31 +23,36 @@ export interface Editor<S> {
   readonly edit: <A>(operation: (draft: Draft<S>) => A) => Effect.Effect<A>
 }
 
-/** The editors of the handlers that are running. */
-export type Editors<S> = Map<Run | undefined, Editor<S>>
+/** The editors of the handlers that are running. A `Run` identifies one run of a handler, and is in its context. */
+export type Editors<S> = Map<Run, Editor<S>>
 
 const toEpochMillis = (time: DateTime.DateTime | Date | number): number =>
   DateTime.isDateTime(time) ? DateTime.toEpochMillis(time) : Number(time)
 
+/** Returns the due time in milliseconds since 1970, as a safe integer that is not negative. */
 const timeOf = ({ after = 0, at }: TimerOptions, now: number): number => {
   const time = at === undefined ? now + Duration.toMillis(after) : toEpochMillis(at)
   if (Number.isNaN(time)) throw new RangeError("the time of a timer is not a valid date")
   return Math.ceil(Math.min(Math.max(time, 0), Number.MAX_SAFE_INTEGER))
 }
 
+/** Returns the `State` of an entity. `activation` is that entity in the memory of this runner. */
 export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: Editors<S>): State<S, T, E> => {
   const { clock, definition: { event: eventFormat, initial, timer: timerFormat }, store } = activation.host
 
+  /** Finds the editor of the current fiber. There is none outside of a running call or timer. */
   const withEditor = <A>(use: (editor: Editor<S> | undefined) => Effect.Effect<A>) =>
-    Effect.withFiber((fiber) => use(editors.get(fiber.getRef(CurrentOrigin).run)))
+    Effect.withFiber((fiber) => {
+      const { run } = fiber.getRef(CurrentOrigin)
+      return use(run === undefined ? undefined : editors.get(run))
+    })
 
   const change = <A>(operation: (draft: Draft<S>) => A) =>
-    withEditor((editor) =>
-      editor?.edit(operation) ??
-        Effect.die(
-          new Error(`only a running call or timer can change ${activation.key}: set a timer, or call the entity`)
-        )
-    )
+    withEditor((editor) => {
+      if (editor !== undefined) return editor.edit(operation)
+      const message = `only a running call or timer can change ${activation.key}: set a timer, or call the entity`
+      return Effect.die(new Error(message))
+    })
 
   return {
     id: idOf(activation.key),
@@ -66,11 +72,13 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
     setTimer: (payload, options = {}) =>
       Effect.suspend(() => {
         const { name } = options
+        // A timer without a time runs right after its commit, and is called an outbox timer.
+        const hasNoTime = options.after === undefined && options.at === undefined
         const timer: StoredTimer = {
           id: store.newId(),
           name,
           at: timeOf(options, clock.currentTimeMillisUnsafe()),
-          isOutbox: options.after === undefined && options.at === undefined ? true : undefined,
+          isOutbox: hasNoTime ? true : undefined,
           failures: 0,
           payload: timerFormat.toStored(timerFormat.toJson(payload))
         }
@@ -83,7 +91,8 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
     delete: change((draft) => draft.delete(initial())),
     changes: Stream.suspend(() =>
       activation.commits().pipe(
-        Stream.mapArray((commits) => [(commits.at(-1) ?? commits[0]).row.state]),
+        // If several commits are waiting, emit only the newest state.
+        Stream.mapArray((commits) => [Arr.lastNonEmpty(commits).row.state]),
         Stream.changesWith((a, b) => a === b),
         Stream.map(({ value }) => value)
       )

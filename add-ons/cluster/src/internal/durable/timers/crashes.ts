@@ -30,7 +30,7 @@ const groupSize = 16
  * It is false without `GossipCluster`, for example under Effect's `TestRunner`. All shards then count as acquired at
  * the start of the process.
  */
-export const make = (clock: Clock, hasShards: boolean) => {
+export const make = (clock: Clock, { hasShards }: { readonly hasShards: boolean }) => {
   // `acquiredAt` (by shard) and `interruptedAt` are times of the monotonic clock.
   let acquiredAt = new Map<string, number>()
   let interruptedAt = monotonicMillis(clock)
@@ -77,10 +77,13 @@ export const make = (clock: Clock, hasShards: boolean) => {
     suspectsOf: (shard: string, timers: ReadonlyArray<StoredTimer>): ReadonlyArray<StoredTimer> => {
       const now = clock.currentTimeMillisUnsafe()
       const ownedFor = timeAsOnlyOwner(shard)
-      // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future, a
-      // former owner with a clock that is ahead has created the timer. That owner may also have started it, so the
-      // timer is a suspect too.
-      return timers.filter(({ at, isOutbox }) => at < now - ownedFor || (isOutbox && at > now))
+      return timers.filter(({ at, isOutbox }) => {
+        const wasDueBefore = at < now - ownedFor
+        // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future,
+        // a former owner with a clock that is ahead has created the timer. That owner may also have started it.
+        const isFromFormerOwner = isOutbox === true && at > now
+        return wasDueBefore || isFromFormerOwner
+      })
     },
 
     /**

@@ -44,7 +44,8 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
     yield* node.status.addProblems({ kind: "TimersFail", severity: "Warning" }, () => {
       prune()
       const failing = [...entries.values()].filter(({ failures }) => failures >= failureThreshold)
-      return [...new Set(failing.map(({ key }) => unescape(typeOf(key))))].map((type) => ({
+      const types = new Set(failing.map(({ key }) => unescape(typeOf(key))))
+      return Array.from(types, (type) => ({
         nodes: [node.id],
         about: type,
         message: `Timers of ${type} have failed or not finished at least ${failureThreshold} times, ` +
@@ -54,6 +55,7 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
     })
   }
 
+  /** Records a failure. If the map is full, the entry with the oldest failure is dropped. */
   const set = (name: string, { failures, key }: Omit<Failure, "nextAttempt">, pause: number) => {
     entries.delete(name)
     const [oldest] = entries.keys()

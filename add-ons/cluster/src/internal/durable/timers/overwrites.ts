@@ -2,7 +2,10 @@
  * Detects a lost update: an operation of a timer that undoes a change which another handler has made while the timer
  * was waiting.
  *
- * The check compares four versions of each part of the state. The versions are JSON, so a map is a list of pairs.
+ * The operation is applied both to the state that the timer has read and to the current state. If these states differ,
+ * but the results are equal, the other handler's change has left no **trace**, and so is lost.
+ *
+ * The check compares these four versions of each part of the state. The versions are JSON, so a map is a list of pairs.
  */
 import * as Equal from "effect/Equal"
 import { formatJson } from "effect/Formatter"
@@ -58,7 +61,9 @@ const areAll = <A>(versions: Versions, is: (version: unknown) => version is A): 
 const elementKey = (element: unknown): string | undefined => {
   if (isList(element)) return element.length === 2 ? formatJson(element[0]) : undefined
   if (!Predicate.isObject(element)) return undefined
-  return element.id !== undefined ? formatJson(element.id) : Object.values(element).slice(0, 1).find(Predicate.isString)
+  if (element.id !== undefined) return formatJson(element.id)
+  const [firstField] = Object.values(element)
+  return Predicate.isString(firstField) ? firstField : undefined
 }
 
 /** Returns the elements of a list by their keys, or `undefined` if a key is missing or occurs twice. */
@@ -77,7 +82,9 @@ const byKey = (list: List) => {
 const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
   const { found, intended, read, written } = maps
   const added = [...found.keys()].filter((key) => !read.has(key))
-  const hasTrace = [...written.keys()].some((key) => !intended.has(key)) || added.some((key) => written.has(key))
+  const keepsAddedElement = added.some((key) => written.has(key))
+  const hasUnintendedKey = [...written.keys()].some((key) => !intended.has(key))
+  const hasTrace = keepsAddedElement || hasUnintendedKey
   if (added.length > 0 && !hasTrace) return true
   // Check each element that the operation writes or removes, except for added ones that it drops, as allowed above.
   const keptByOthers = [...found.keys()].filter((key) => read.has(key))

@@ -36,7 +36,7 @@ export class TimerCalls implements CallingTimer {
    *
    * The map's key is the name of the call: its target, and the number of earlier calls to that target.
    */
-  readonly #lastErrors = new Map<string, unknown>()
+  readonly #lastRefusals = new Map<string, unknown>()
 
   constructor(timer: StoredTimer) {
     this.#timer = timer
@@ -44,7 +44,7 @@ export class TimerCalls implements CallingTimer {
 
   /** Makes a call. An error of the cluster becomes a defect, so that the handler cannot mistake it for a refusal. */
   run<A, E>(call: Effect.Effect<A, E>): Effect.Effect<A, E> {
-    this.#lastErrors.clear()
+    this.#lastRefusals.clear()
     return Effect.catchIf(call, (error) => isClusterError(error), Effect.die)
   }
 
@@ -62,10 +62,13 @@ export class TimerCalls implements CallingTimer {
     this.#counts.set(target, number + 1)
     const name = `${target} ${number}`
     const { id, retries } = this.#timer
-    const call = this.run(send(`${prefix}${id}/${escape(tag)}/${number}/${retries?.[name] ?? 0}`))
+    const retry = retries?.[name] ?? 0
+    // For example, the second call of `Pay` to an entity starts with the key `timer:<id>/Pay/1/0`.
+    const key = `${prefix}${id}/${escape(tag)}/${number}/${retry}`
+    const call = this.run(send(key))
     return Effect.onError(call, (cause) =>
       Effect.sync(() => {
-        if (isAnswer(Exit.failCause(cause))) this.#lastErrors.set(name, Cause.squash(cause))
+        if (isAnswer(Exit.failCause(cause))) this.#lastRefusals.set(name, Cause.squash(cause))
         else this.#unanswered.add(target)
       }))
   }
@@ -79,7 +82,7 @@ export class TimerCalls implements CallingTimer {
    */
   retriesAfter(cause: Cause.Cause<unknown>): StoredTimer["retries"] {
     const retries = { ...this.#timer.retries }
-    for (const [name, error] of this.#lastErrors) {
+    for (const [name, error] of this.#lastRefusals) {
       if (error === Cause.squash(cause)) retries[name] = (retries[name] ?? 0) + 1
     }
     return retries

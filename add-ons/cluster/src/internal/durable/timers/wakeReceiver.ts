@@ -37,11 +37,14 @@ export const makeWake = Effect.fnUntraced(function*(
   const group = RpcGroup.make(Wake).annotateMerge(durable.protocol.annotations)
   const entity = Entity.fromRpcGroup(receiverOf(durable.type), group)
   const handlers = Effect.gen(function*() {
+    // The woken entities inherit this context. Remove two services, so that they cannot keep the receiver alive.
     const context = Context.omit(Entity.KeepAliveLatch, Entity.KeepAliveHandler)(yield* Effect.context<never>())
     const { shardId } = yield* Entity.CurrentAddress
-    const current = yield* CurrentActivation
-    if (current !== undefined) current.isDurable = true
-    const endOfGrace = Effect.andThen(current?.awaitRetirement ?? Effect.never, Effect.sleep(timerGracePeriod))
+    // This run of the receiver. It is absent without `GossipCluster`, and retires when its shard leaves this runner.
+    const activation = yield* CurrentActivation
+    // Tell the runner that an interrupted wake-up can safely be repeated.
+    if (activation !== undefined) activation.isDurable = true
+    const endOfGrace = Effect.andThen(activation?.awaitRetirement ?? Effect.never, Effect.sleep(timerGracePeriod))
     return {
       [Wake._tag]: ({ payload }: Entity.Request<typeof Wake>) =>
         Effect.raceFirst(runTimers(payload.key, shardId, context), endOfGrace)

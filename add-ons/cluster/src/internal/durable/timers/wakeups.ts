@@ -27,7 +27,7 @@ interface Settings extends DuePolling.Settings {
   readonly maxSleep: number
 }
 
-// times are in milliseconds
+/** The times that a poll finds are rounded up to a multiple of this many milliseconds. */
 const wakeStep = 50
 
 const runnerSettings: Settings = {
@@ -63,12 +63,13 @@ type Wake = (key: string) => Effect.Effect<void, { readonly _tag: string }>
 
 interface TypeSchedule extends DuePolling.PolledType {
   readonly wake: Wake
-  readonly awake: Semaphore.Semaphore
+  /** Limits the running wake-ups to `maxAwake`. */
+  readonly permits: Semaphore.Semaphore
   readonly scheduled: Map<string, { readonly at: number; readonly fiber: Fiber.Fiber<void> }>
 }
 
 /** Whether a failure to load an entity is permanent, which means that it lasts until the row or the code changes. */
-const isBroken = (cause: Cause.Cause<unknown>) => {
+const isPermanentFailure = (cause: Cause.Cause<unknown>) => {
   const reason = reasonOf(Cause.squash(cause))
   return Cause.hasDies(cause) || (reason !== undefined && reason._tag !== "StoreUnavailable")
 }
@@ -90,7 +91,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   // Only a runner of `GossipCluster` reports which shards it hosts.
   const hasShards = runner !== undefined
   /** Finds the timers that may have crashed the former owner of their shard, and runs them apart from other timers. */
-  const crashes = usesTestClient ? undefined : Crashes.make(clock, hasShards)
+  const crashes = usesTestClient ? undefined : Crashes.make(clock, { hasShards })
 
   /** Postpones a time to the end of the pause that follows a failure of the entity, if such a pause is running. */
   const postponeAfterFailure = (key: string, time: number): number => {
@@ -106,8 +107,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     return Effect.logWarning(`could not load ${key} for its timers`, cause)
   }
 
-  // Wakes an entity. After a permanent failure (see `isBroken`), it retries with a growing pause. Other failures need
-  // no handling, because the next poll finds the entity again.
+  /**
+   * Wakes an entity. After a permanent failure, it retries with a growing pause. Other failures need no handling,
+   * because the next poll finds the entity again.
+   */
   const wake = ({ scheduled }: TypeSchedule, key: string) =>
     Effect.suspend(() => {
       scheduled.delete(key)
@@ -116,7 +119,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
       onSuccess: () => Effect.sync(() => {
         failing.delete(key)
       }),
-      onFailure: (cause) => isBroken(cause) ? retryAfterPause(key, cause) : Effect.void
+      onFailure: (cause) => isPermanentFailure(cause) ? retryAfterPause(key, cause) : Effect.void
     }))
 
   const sleepUntil = (at: number): Effect.Effect<void> =>
@@ -132,7 +135,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const schedule = (key: string, time: number): void => {
     const type = types.get(typeOf(key))
     if (type === undefined) return
-    const { awake, scheduled } = type
+    const { permits, scheduled } = type
     const at = postponeAfterFailure(key, time)
     const former = scheduled.get(key)
     if (at - now() > horizon) return
@@ -142,7 +145,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     former?.fiber.interruptUnsafe()
     const run = Effect.yieldNow.pipe(
       Effect.andThen(sleepUntil(at)),
-      Effect.andThen(awake.withPermit(Effect.andThen(awaitTurn, wake(type, key))))
+      Effect.andThen(permits.withPermit(Effect.andThen(awaitTurn, wake(type, key))))
     )
     scheduled.set(key, { at, fiber: runFork(run) })
   }
@@ -158,7 +161,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     register: Effect.fnUntraced(function*(type: string, wake: Wake) {
       types.set(escapeType(type), {
         wake,
-        awake: Semaphore.makeUnsafe(maxAwake),
+        permits: Semaphore.makeUnsafe(maxAwake),
         scheduled: new Map(),
         isReadingBacklog: false
       })
