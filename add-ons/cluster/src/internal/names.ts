@@ -32,11 +32,22 @@ export const typeOf = (key: string): string => key.slice(0, key.indexOf("/"))
 
 export const idOf = (key: string): string => unescape(key.slice(key.indexOf("/") + 1))
 
-/** Creates a function that returns a new id in each call. */
+const idPrefixBytes = 10
+
+/**
+ * Creates a function that returns a new id in each call: a random prefix, followed by a counter. The prefix comes from
+ * the `SecureRandom` service if there is one, so that a simulation can make the ids repeatable.
+ */
 export const makeIds: Effect.Effect<() => string> = Effect.gen(function*() {
   const random = yield* Effect.serviceOption(SecureRandom.SecureRandom)
-  const bytes = Option.isSome(random) ? yield* random.value.randomBytes(10) : SecureRandom.randomBytesUnsafe(10)
+  const bytes = Option.isSome(random)
+    ? yield* random.value.randomBytes(idPrefixBytes)
+    : SecureRandom.randomBytesUnsafe(idPrefixBytes)
   const prefix = Hex.encode(bytes)
   let count = 0
-  return () => `${prefix}${(count++).toString(36)}`
+  return () => {
+    const id = `${prefix}${count.toString(36)}`
+    count++
+    return id
+  }
 })

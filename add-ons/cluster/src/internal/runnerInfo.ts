@@ -1,4 +1,7 @@
-/** Describes a member's runner in the member's metadata. */
+/**
+ * A **runner** is a process that hosts entities. It announces its address and its settings in the metadata of its
+ * gossip member. This file defines that metadata, and converts it to and from the `Runner` of Effect Cluster.
+ */
 import { isLive, type Member } from "@effect-gossip/core/Membership"
 import * as Metadata from "@effect-gossip/core/Metadata"
 import * as Runner from "effect/cluster/Runner"
@@ -10,7 +13,9 @@ export class RunnerInfo extends Metadata.Service<RunnerInfo>()("@effect-gossip/c
   value: Schema.Struct({
     host: Schema.String,
     port: Schema.Int,
+    /** The groups of shards that the runner hosts. A member without groups is no runner. */
     groups: Schema.Array(Schema.String),
+    /** A runner with twice the weight gets about twice as many shards. */
     weight: Schema.Finite,
     /** The option `shardsPerGroup`. It is present as long as the member may run entities. */
     shards: Schema.optionalKey(Schema.Int),
@@ -24,7 +29,7 @@ export class RunnerInfo extends Metadata.Service<RunnerInfo>()("@effect-gossip/c
 /** The content of {@link RunnerInfo}. */
 export type Info = typeof RunnerInfo.valueSchema.Type
 
-/** The metadata of a member whose runner has stopped. */
+/** The metadata of a member without a running runner. It has no groups, and its other fields are placeholders. */
 export const noRunner: Info = { host: "", port: 0, groups: [], weight: 0 }
 
 export const toInfo = ({ address, groups, weight }: Runner.Runner): Info => ({
@@ -38,7 +43,7 @@ export const toInfo = ({ address, groups, weight }: Runner.Runner): Info => ({
 export const runnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined =>
   isLive(member) ? announcedRunnerOf(info, member) : undefined
 
-// cache the decoded metadata, because Effect Cluster lists the runners ten times per second
+// Cache the decoded metadata, because Effect Cluster lists the runners ten times per second.
 const infos = new WeakMap<Member, Info>()
 const runners = new WeakMap<Member, Runner.Runner>()
 
@@ -57,7 +62,8 @@ export const announcedRunnerOf = (info: RunnerInfo["Service"], member: Member): 
   const known = runners.get(member)
   if (known !== undefined) return known
   const { groups, host, port, weight } = infoOf(info, member)
-  if (groups.length === 0) return undefined
+  const isRunner = groups.length > 0
+  if (!isRunner) return undefined
   const runner = Runner.make({ address: RunnerAddress.make(host, port), groups, weight })
   runners.set(member, runner)
   return runner

@@ -18,7 +18,7 @@ export interface Activation {
   readonly address: EntityAddress
   readonly isRetired: () => boolean
   readonly awaitRetirement: Effect.Effect<void>
-  /** Whether a build of the handlers has succeeded. */
+  /** Whether the first build of the handlers has ended: it has succeeded, or the entity has retired before that. */
   hasStarted: boolean
   /** Whether a defect has ended the handlers, and no new ones are built yet. */
   isRestarting: boolean
@@ -48,14 +48,54 @@ export interface Activations {
  */
 const checkInterval = "50 millis"
 
+/** Tells the entities of one layer when they retire. */
+class Retirements {
+  readonly #hasShard: (shard: ShardId) => boolean
+  /**
+   * A latch for each shard, which opens when the shard leaves this runner. The entities of a shard share it, so the
+   * cost of a check does not grow with their number.
+   */
+  readonly #watched = new Map<string, { readonly shard: ShardId; readonly latch: Latch.Latch }>()
+  #isClosed = false
+
+  constructor(hasShard: (shard: ShardId) => boolean) {
+    this.#hasShard = hasShard
+  }
+
+  isRetired(shard: ShardId): boolean {
+    return this.#isClosed || !this.#hasShard(shard)
+  }
+
+  /** Returns a latch that `check` opens when the entities of the shard have retired. */
+  watch(shard: ShardId): Latch.Latch {
+    const entry = this.#watched.get(String(shard)) ?? { shard, latch: Latch.makeUnsafe() }
+    this.#watched.set(String(shard), entry)
+    return entry.latch
+  }
+
+  check(): void {
+    for (const [key, { latch, shard }] of this.#watched) {
+      if (!this.isRetired(shard)) continue
+      this.#watched.delete(key)
+      latch.openUnsafe()
+    }
+  }
+
+  retireAll(): void {
+    this.#isClosed = true
+    this.check()
+  }
+}
+
 /**
  * Starts the one fiber that watches the shards of a runner. Returns a function that creates the `Activations` for one
  * layer of entities.
  */
 export const watch = Effect.fnUntraced(function*({ hasShardId }: Sharding["Service"]) {
-  const checks = new Set<() => void>()
+  const layers = new Set<Retirements>()
+  /** The polling starts only when the first entity waits for its retirement. */
   const isNeeded = Latch.makeUnsafe()
-  const checkAll = Effect.sync(() => checks.forEach((check) => check()))
+  const checkAll = Effect.sync(() => layers.forEach((retirements) => retirements.check()))
   yield* Effect.forkScoped(Effect.forever(isNeeded.whenOpen(Effect.delay(checkAll, checkInterval))))
 
   return (): Activations => {
@@ -64,36 +104,21 @@ export const watch = Effect.fnUntraced(function*({ hasShardId }: Sharding["Servi
      * restarts, so the latch identifies the activation.
      */
     const activations = new WeakMap<Latch.Latch, Activation>()
-    /**
-     * A latch for each shard, which opens when the shard leaves this runner. The entities of a shard share it, so the
-     * cost of a check does not grow with their number.
-     */
-    const moves = new Map<string, { readonly shard: ShardId; readonly latch: Latch.Latch }>()
-    let isClosed = false
-    const hasLeft = (shard: ShardId) => isClosed || !hasShardId(shard)
+    const retirements = new Retirements(hasShardId)
+    layers.add(retirements)
 
-    const check = () => {
-      for (const [key, { latch, shard }] of moves) {
-        if (!hasLeft(shard)) continue
-        moves.delete(key)
-        latch.openUnsafe()
-      }
-    }
-    checks.add(check)
-
-    const awaitMove = (shard: ShardId) =>
+    const awaitRetirement = (shard: ShardId) =>
       Effect.suspend(() => {
-        if (hasLeft(shard)) return Effect.void
-        const move = moves.get(String(shard)) ?? { shard, latch: Latch.makeUnsafe() }
-        moves.set(String(shard), move)
+        if (retirements.isRetired(shard)) return Effect.void
+        const retired = retirements.watch(shard)
         isNeeded.openUnsafe()
-        return move.latch.await
+        return retired.await
       })
 
     const make = (address: EntityAddress): Activation => ({
       address,
-      isRetired: () => hasLeft(address.shardId),
-      awaitRetirement: awaitMove(address.shardId),
+      isRetired: () => retirements.isRetired(address.shardId),
+      awaitRetirement: awaitRetirement(address.shardId),
       hasStarted: false,
       isRestarting: false,
       isDurable: false
@@ -106,9 +131,8 @@ export const watch = Effect.fnUntraced(function*({ hasShardId }: Sharding["Servi
         return activations.get(key)!
       }),
       retireAll: Effect.sync(() => {
-        isClosed = true
-        checks.delete(check)
-        check()
+        layers.delete(retirements)
+        retirements.retireAll()
       })
     }
   }

@@ -18,7 +18,8 @@ const rpc = KeepAliveRpc.annotate(Persisted, false)
 /** Returns a replacement for `sendOutgoing` of `Sharding`. */
 export const make = Effect.gen(function*() {
   const { hasShardId, sendOutgoing } = yield* Sharding
-  if ((yield* MessageStorage.MessageStorage) !== MessageStorage.noop) return sendOutgoing
+  const storage = yield* MessageStorage.MessageStorage
+  if (storage !== MessageStorage.noop) return sendOutgoing
   const scope = yield* Effect.scope
 
   const send: typeof sendOutgoing = Effect.fnUntraced(function*(message, discard) {

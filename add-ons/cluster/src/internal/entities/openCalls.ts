@@ -112,7 +112,7 @@ export class IncomingCall {
   reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
     if (reply._tag === "Chunk") return respond(reply)
     const isRepeated = Exit.hasInterrupts(reply.exit) && this.#mustRepeat()
-    return Effect.andThen(this.forget, respond(isRepeated ? mark(reply, this.#holdsLock()) : reply))
+    return Effect.andThen(this.forget, respond(isRepeated ? mark(reply, { holdsLock: this.#holdsLock() }) : reply))
   }
 
   /** Whether the caller must send this call again after its handler was interrupted. */
@@ -144,6 +144,7 @@ export class IncomingCall {
   }
 }
 
+/** Returns a key such as `4:Roomlobby`. It starts with the length of the type, so that no two entities share a key. */
 export const addressKey = ({ entityId, entityType }: EntityAddress) => `${entityType.length}:${entityType}${entityId}`
 
 export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/cluster/internal/entities/openCalls", {
@@ -182,8 +183,12 @@ export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/clus
 
     return {
       add,
+      /** Returns the oldest attempt of a request, which is the one that Effect Cluster runs. */
       get: ({ address, requestId }: Request) => entities.get(addressKey(address))?.get(requestId)?.[0],
-      callsTo: (address: EntityAddress) => [...entities.get(addressKey(address))?.values() ?? []].flat()
+      callsTo: (address: EntityAddress) => {
+        const calls = entities.get(addressKey(address))
+        return calls === undefined ? [] : [...calls.values()].flat()
+      }
     }
   })
 }) {

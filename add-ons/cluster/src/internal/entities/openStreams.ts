@@ -16,22 +16,25 @@ import type { Activation } from "./activation.ts"
 /** The time in which a short stream can still finish. It delays the move of all entities of the shard. */
 const gracePeriod = "500 millis"
 
-/** Returns a function that wraps the result of a stream's handler. */
+/**
+ * Returns a function that wraps the result of a stream's handler. That result (a `Call`) is a stream, or an effect
+ * that returns a queue.
+ */
 export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation) {
-  const isOver = Latch.makeUnsafe()
-  yield* Effect.forkScoped(Effect.andThen(awaitRetirement, Effect.delay(isOver.open, gracePeriod)))
+  const graceIsOver = Latch.makeUnsafe()
+  yield* Effect.forkScoped(Effect.andThen(awaitRetirement, Effect.delay(graceIsOver.open, gracePeriod)))
 
   // When the grace period is over, interrupt the fiber that serves the request. Ending the stream is not enough,
   // because this fiber also waits for slow consumers. The interruption carries two signals:
   // - The fiber id `repeatMark` makes the caller start the stream again.
   // - Effect's annotation `Abandon` keeps a persisted stream in the storage for the next owner.
-  const watch = Effect.withFiber((server) => {
-    const interrupt = Effect.sync(() => server.interruptUnsafe(repeatMark, Abandon.annotation))
-    return Effect.forkChild(isOver.whenOpen(interrupt), { startImmediately: true })
+  const scheduleInterrupt = Effect.withFiber((servingFiber) => {
+    const interrupt = Effect.sync(() => servingFiber.interruptUnsafe(repeatMark, Abandon.annotation))
+    return Effect.forkChild(graceIsOver.whenOpen(interrupt), { startImmediately: true })
   })
-  const limit = (call: Call) => startWith(watch, call)
+  const endAfterGrace = (call: Call) => startWith(scheduleInterrupt, call)
 
-  const ended = isOver.whenOpen(leaveToNextOwner)
+  const ended = graceIsOver.whenOpen(leaveToNextOwner)
   const shieldStep = <A, E>(step: Effect.Effect<A, E>) => Effect.uninterruptible(Effect.raceFirst(step, ended))
   /**
    * Replaces the wrapper `Rpc.uninterruptible` of a stream's handler. As with that wrapper, a caller cannot interrupt
@@ -41,8 +44,9 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
   const shield = (call: Call): Call =>
     Effect.isEffect(call) ? shieldStep(call) : Stream.transformPull(call, (pull) => Effect.succeed(shieldStep(pull)))
 
-  return (result: Rpc.WrapperOr<Call>): Rpc.WrapperOr<Call> =>
-    Rpc.isWrapper(result) && result.uninterruptible
-      ? Rpc.wrap({ fork: result.fork })(limit(shield(result.value)))
-      : Rpc.wrapMap(result, limit)
+  return (result: Rpc.WrapperOr<Call>): Rpc.WrapperOr<Call> => {
+    if (!Rpc.isWrapper(result) || !result.uninterruptible) return Rpc.wrapMap(result, endAfterGrace)
+    const stream = endAfterGrace(shield(result.value))
+    return Rpc.wrap({ fork: result.fork })(stream)
+  }
 })

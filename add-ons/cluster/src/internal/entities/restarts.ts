@@ -8,6 +8,9 @@
  * An entity can also **retire** during the pause: it must stop, for example because its shard moves. Effect Cluster
  * would keep the shard until the end of the pause, and then drop the calls without a reply. This module ends the pause
  * early, and makes the callers repeat the dropped calls.
+ *
+ * An **activation** is one run of an entity on this runner, with all its restarts. Its flag `hasStarted` is false
+ * during the first build of the handlers.
  */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"
@@ -57,15 +60,18 @@ export const make = Effect.fnUntraced(function*(
 
   const failCallsAfterRetryTime = Effect.fnUntraced(function*({ address, hasStarted }: Activation) {
     for (const call of calls.callsTo(address)) {
-      if (call.defect === undefined || call.defect.lastAt - call.defect.firstAt < retryTime) continue
-      yield* call.end(call.defect.cause)
+      const { defect } = call
+      const hasFailedTooLong = defect !== undefined && defect.lastAt - defect.firstAt >= retryTime
+      if (!hasFailedTooLong) continue
+      yield* call.end(defect.cause)
       if (!hasStarted) continue
-      // remove the call from the mailbox, so that the next handlers do not get it
+      // Remove the call from the mailbox, so that the next handlers do not get it.
       const envelope = new Envelope.Interrupt({ id: yield* sharding.getSnowflake, address, requestId: call.requestId })
       yield* Effect.ignoreCause(sharding.send(new Message.IncomingEnvelope({ envelope })))
     }
   })
 
+  /** Ends the open calls of a retired entity with `repeatMark`, which makes their callers send them again. */
   const repeatDroppedCalls = (activation: Activation) =>
     Effect.suspend(() => {
       if (!activation.isRetired()) return Effect.void
@@ -112,11 +118,12 @@ export const make = Effect.fnUntraced(function*(
         yield* failCallsAfterRetryTime(activation)
       })
       const attempts = Effect.sandbox(build).pipe(Effect.tapError(onDefect), Effect.retry(policy), Effect.orDie)
-      const race = Effect.raceFirst(Effect.as(awaitMove(activation), Option.none()), Effect.asSome(attempts))
+      const moved = Effect.as(awaitMove(activation), Option.none())
+      const buildUnlessMoved = Effect.raceFirst(moved, Effect.asSome(attempts))
       // Start again if the shard has returned to this runner while the interrupted first build was still ending.
       const isStaying = () => !activation.hasStarted && !activation.isRetired()
-      let built = yield* race
-      while (Option.isNone(built) && isStaying()) built = yield* race
+      let built = yield* buildUnlessMoved
+      while (Option.isNone(built) && isStaying()) built = yield* buildUnlessMoved
       activation.hasStarted = true
       activation.isRestarting = Option.isNone(built)
       return built

@@ -7,7 +7,10 @@ import * as Effect from "effect/Effect"
 import { fail } from "./answers.ts"
 import { StoreUnavailable } from "./errors.ts"
 
-/** The option `timeout` of each entity that this process has declared as durable, in milliseconds. */
+/**
+ * The option `timeout` in milliseconds, for each `Entity` that this process has declared as durable.
+ * `DurableEntity.make` sets it, and the clients read it. An invalid option gives `undefined`, and so no deadline.
+ */
 export const timeouts = new WeakMap<object, number | undefined>()
 
 /** Time between two checks whether a call past its timeout still has a runner, in milliseconds. */

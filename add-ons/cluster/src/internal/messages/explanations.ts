@@ -80,7 +80,10 @@ const MailboxFull = printableError(ClusterError.MailboxFull)
 const AlreadyProcessingMessage = printableError(ClusterError.AlreadyProcessingMessage)
 const EntityNotAssignedToRunner = printableError(ClusterError.EntityNotAssignedToRunner)
 
-/** Adds a message to an error of Effect Cluster. Returns a copy, because several calls can share one error. */
+/**
+ * Adds a message to an error of Effect Cluster. Returns a copy, because several calls can share one error. Returns
+ * `undefined` for any other error.
+ */
 const explainError = (error: unknown, call: string): Error | undefined => {
   const withCause = (copy: Error, cause: string) =>
     Object.assign(copy, { message: `the call ${call} has failed: ${cause}` })
@@ -114,12 +117,15 @@ const explainDefect = (defect: unknown, call: string): Error | undefined => {
 }
 
 const explainReason = (reason: Cause.Reason<unknown>, call: string): Cause.Reason<unknown> => {
-  if (Cause.isInterruptReason(reason)) return reason
-  const isError = Cause.isFailReason(reason)
-  const explained = isError ? explainError(reason.error, call) : explainDefect(reason.defect, call)
-  if (explained === undefined) return reason
-  const replacement = isError ? Cause.makeFailReason(explained) : Cause.makeDieReason(explained)
-  return replacement.annotate(Cause.reasonAnnotations(reason))
+  if (Cause.isFailReason(reason)) {
+    const error = explainError(reason.error, call)
+    if (error !== undefined) return Cause.makeFailReason(error).annotate(Cause.reasonAnnotations(reason))
+  }
+  if (Cause.isDieReason(reason)) {
+    const defect = explainDefect(reason.defect, call)
+    if (defect !== undefined) return Cause.makeDieReason(defect).annotate(Cause.reasonAnnotations(reason))
+  }
+  return reason
 }
 
 /** Explains the failures of a call of a client. `entity` is the type and the id, such as `Account/ann`. */

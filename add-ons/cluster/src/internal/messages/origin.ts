@@ -1,6 +1,10 @@
 /**
- * The origin of a fiber says on whose behalf it runs: for which run of a handler, for which timer, and with which
- * idempotency key.
+ * The **origin** of a fiber says on whose behalf the fiber runs. It is part of the fiber's context, and has three uses:
+ *
+ * - All handlers of a durable entity share one `state` object. That object uses `run` to find the uncommitted changes
+ *   of the current handler.
+ * - A client uses `run` to refuse a call from a handler of `Room/lobby` to `Room/lobby`, which would deadlock.
+ * - A client takes the idempotency key of a call from `key`, or else lets `timer` choose one.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -8,8 +12,8 @@ import * as Effect from "effect/Effect"
 /** One run of a handler. Runs are compared by the identity of this object. */
 export interface Run {
   /**
-   * The key of the entity that this run blocks. It is set while the handler of a call runs, and is `undefined` for a
-   * timer.
+   * The key of the entity that this run blocks, such as `Room/lobby`. It is `undefined` if the run blocks no entity.
+   * That holds for a timer, and for a call after its handler has ended.
    */
   occupies: string | undefined
 }
@@ -23,12 +27,15 @@ export interface CallingTimer {
 }
 
 export interface Origin {
+  /** Present in the handler of a call or a timer. */
   readonly run?: Run
+  /** Present in the handler of a timer. */
   readonly timer?: CallingTimer
-  /** The idempotency key of `withKey`. */
+  /** The idempotency key of `DurableEntity.withKey`. */
   readonly key?: string
 }
 
+/** The origin of a fiber outside of all durable handlers, and without an idempotency key. */
 export const noOrigin: Origin = {}
 
 /** The origin of the current fiber. The `State` of an entity and the clients of entities read it. */

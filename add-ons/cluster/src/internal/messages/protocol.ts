@@ -19,6 +19,7 @@ export const deletion = "null"
 /** A state as JSON text: `{ version, data }`, or the text `"null"` for the initial state. */
 const StateText = Schema.String
 
+/** A batch of consecutive events. */
 export const Page = Schema.Struct({
   /** The cursor before the first event. */
   after: Schema.String,
@@ -71,7 +72,7 @@ export const Watch = Rpc.make("effect-gossip/Watch", { success: Page, stream: tr
 /** The RPCs that serve followers. `Wake` is not among them, because it goes to a helper entity. */
 export const rpcs = [Snapshot, CheckCursor, Read, Watch] as const
 
-/** The type of the entities that receive the wake-ups of a durable type. */
+/** Returns the type of the helper entities that receive `Wake`, such as `effect-gossip/Wake/Room` for `Room`. */
 export const receiverOf = (type: string): string => `${Wake._tag}/${type}`
 
 export const isReceiver = (type: string): boolean => type.startsWith(receiverOf(""))

@@ -21,7 +21,7 @@ const decode = Schema.decodeOption(Text)
 
 const toDefect = (cause: Cause.Cause<unknown>) => {
   const reason = reasonIn(cause)
-  return reason && Cause.die(prefix + encode(reason))
+  return reason === undefined ? undefined : Cause.die(prefix + encode(reason))
 }
 
 const fromDefect = (received: Cause.Cause<unknown>) => {
@@ -32,12 +32,13 @@ const fromDefect = (received: Cause.Cause<unknown>) => {
   return Cause.fail(new PersistenceError({ cause }))
 }
 
-const convert = <R extends Rpc.Any>(
+/** Replaces the cause of a failed reply. The reply stays as it is if there is no replacement. */
+const replaceCause = <R extends Rpc.Any>(
   reply: Reply.Reply<R>,
-  f: (cause: Cause.Cause<unknown>) => Cause.Cause<unknown> | undefined
+  findReplacement: (cause: Cause.Cause<unknown>) => Cause.Cause<unknown> | undefined
 ) => {
   if (reply._tag !== "WithExit" || Exit.isSuccess(reply.exit)) return reply
-  const cause = f(reply.exit.cause)
+  const cause = findReplacement(reply.exit.cause)
   if (cause === undefined) return reply
   // The cast is safe, because the cause has only errors of the RPC or of the cluster.
   // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
@@ -45,7 +46,7 @@ const convert = <R extends Rpc.Any>(
 }
 
 /** Converts a reply that leaves this process. */
-export const pack = <R extends Rpc.Any>(reply: Reply.Reply<R>) => convert(reply, toDefect)
+export const pack = <R extends Rpc.Any>(reply: Reply.Reply<R>) => replaceCause(reply, toDefect)
 
 /** Converts a reply that arrives. */
-export const unpack = <R extends Rpc.Any>(reply: Reply.Reply<R>) => convert(reply, fromDefect)
+export const unpack = <R extends Rpc.Any>(reply: Reply.Reply<R>) => replaceCause(reply, fromDefect)

@@ -9,7 +9,7 @@
  *   the same call   ->   the current owner of the shard
  * ```
  *
- * The client also gets a marked reply from its own process, if the runner has refused a request because it knows its id
+ * The client also gets a marked reply from its own process, if the runner has refused the request id as a duplicate
  * (see `runner/attempts.ts`).
  */
 import * as Cause from "effect/Cause"
@@ -44,8 +44,11 @@ export const leaveToNextOwner = Effect.failCause(Cause.annotate(Cause.interrupt(
  */
 const lostLockMark = -2
 
-export const mark = <R extends Rpc.Any>({ id, requestId }: Reply.WithExit<R>, holdsLock: boolean): Reply.Reply<R> =>
-  new Reply.WithExit({ id, requestId, exit: Exit.interrupt(holdsLock ? repeatMark : lostLockMark) })
+/** Replaces a reply with a marked one. `holdsLock` says whether the runner still holds the lock of the shard. */
+export const mark = <R extends Rpc.Any>(
+  { id, requestId }: Reply.WithExit<R>,
+  { holdsLock }: { readonly holdsLock: boolean }
+): Reply.Reply<R> => new Reply.WithExit({ id, requestId, exit: Exit.interrupt(holdsLock ? repeatMark : lostLockMark) })
 
 /** Returns a marked reply for a request that the runner will not answer, so that the client repeats the call. */
 export const markRequest = <R extends Rpc.Any>({ requestId }: { readonly requestId: Snowflake }): Reply.Reply<R> =>
@@ -66,7 +69,7 @@ export const repeatIf = (shouldRepeat: (cause: Cause.Cause<never>) => boolean, m
 }
 
 /** Wraps a call together with all its repeats. It returns an effect for an effect, and a stream for a stream. */
-type Finish = (call: Call) => Call
+type WrapAll = (call: Call) => Call
 
 /** Effect's default for `streamBufferSize`. */
 const defaultBufferSize = 16
@@ -75,22 +78,22 @@ const defaultBufferSize = 16
  * Repeats a stream that was requested with `asQueue`, and returns one queue for all attempts. As with Effect's own
  * client, the first request is sent before the queue is returned.
  */
-const repeatQueue = (open: () => Effect.Effect<Queue.Dequeue<unknown>>, capacity: number, finish: Finish) => {
-  const again = () =>
-    repeatIf(isMarked, () => Stream.unwrap(Effect.map(open(), Stream.fromQueue))) as Stream.Stream<unknown>
-  return Effect.flatMap(finish(open()) as ReturnType<typeof open>, (first) => {
-    const attempts = Stream.catchCauseIf(Stream.fromQueue(first), isMarked, again)
-    return Stream.toQueue(finish(attempts) as typeof attempts, { capacity })
+const repeatQueue = (open: () => Effect.Effect<Queue.Dequeue<unknown>>, capacity: number, wrapAll: WrapAll) => {
+  const openAsStream = () => Stream.unwrap(Effect.map(open(), Stream.fromQueue))
+  const laterAttempts = () => repeatIf(isMarked, openAsStream) as Stream.Stream<unknown>
+  const openFirst = wrapAll(open()) as ReturnType<typeof open>
+  return Effect.flatMap(openFirst, (first) => {
+    const attempts = Stream.catchCauseIf(Stream.fromQueue(first), isMarked, laterAttempts)
+    return Stream.toQueue(wrapAll(attempts) as typeof attempts, { capacity })
   })
 }
 
 /** Repeats a call of a client while its reply is marked. `options` is the second argument of the client's method. */
-export const repeat = (makeCall: () => Call, options: unknown, finish: Finish = (call) => call): Call => {
-  if (!Predicate.hasProperty(options, "asQueue") || options.asQueue !== true) {
-    return finish(repeatIf(isMarked, makeCall))
-  }
+export const repeat = (makeCall: () => Call, options: unknown, wrapAll: WrapAll = (call) => call): Call => {
+  const wantsQueue = Predicate.hasProperty(options, "asQueue") && options.asQueue === true
+  if (!wantsQueue) return wrapAll(repeatIf(isMarked, makeCall))
   const size = Predicate.hasProperty(options, "streamBufferSize") ? options.streamBufferSize : undefined
   const open = makeCall as () => Effect.Effect<Queue.Dequeue<unknown>>
   // The cast hides the need for a `Scope`. The type of the client's method already makes the caller provide one.
-  return repeatQueue(open, Predicate.isNumber(size) ? size : defaultBufferSize, finish) as Call
+  return repeatQueue(open, Predicate.isNumber(size) ? size : defaultBufferSize, wrapAll) as Call
 }

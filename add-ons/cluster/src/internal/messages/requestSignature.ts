@@ -4,6 +4,9 @@
  * A caller and a runner both drop the fields that their schemas do not know. So the whole payloads are compared only if
  * both calls have used the same schemas. If a deploy has changed one of the schemas between the calls, only the
  * required fields are compared. A call without a payload then equals a call whose payload has no required field.
+ *
+ * For example, `{ amount: 5 }` and `{ amount: 5, note: "rent" }` are normally different requests. They count as the same
+ * if a deploy has added the optional field `note` between the two calls.
  */
 import * as Predicate from "effect/Predicate"
 import * as Result from "effect/Result"
@@ -30,8 +33,15 @@ const parse = (text: string): Record<keyof Signature, string | undefined> => {
   return { whole, required, schemas }
 }
 
-const sortFields = (_: string, json: unknown) =>
-  Predicate.isObject(json) ? Object.fromEntries(Object.entries(json).sort(([a], [b]) => a < b ? -1 : 1)) : json
+/** A replacer for `JSON.stringify`, so that the order of fields does not change a fingerprint. */
+const sortFields = (_: string, json: unknown) => {
+  if (!Predicate.isObject(json)) return json
+  return Object.fromEntries(Object.entries(json).sort(([a], [b]) => a < b ? -1 : 1))
+}
+
+const fnvOffsetBasis = 0x811c9dc5
+const fnvPrime = 0x01000193
+const secondMultiplier = 0x5bd1e995
 
 /**
  * Hashes JSON with FNV-1a, twice with different multipliers. The result is stored, so this function must never change.
@@ -39,18 +49,20 @@ const sortFields = (_: string, json: unknown) =>
  */
 const fingerprint = (json: unknown): string => {
   const text = JSON.stringify(json, sortFields)
-  return [0x01000193, 0x5bd1e995].map((prime) => {
-    let hash = 0x811c9dc5
-    for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), prime)
+  return [fnvPrime, secondMultiplier].map((multiplier) => {
+    let hash = fnvOffsetBasis
+    for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), multiplier)
     return (hash >>> 0).toString(36)
   }).join(".")
 }
 
+/** Removes the optional fields at each depth. A part that the schema does not describe has no `ast`, and stays. */
 const withoutOptional = (ast: SchemaAST.AST | undefined, json: unknown): unknown => {
   if (ast === undefined || !Predicate.isObjectOrArray(json)) return json
   if (ast._tag === "Suspend") return withoutOptional(ast.thunk(), json)
   if (ast._tag === "Union") {
-    return withoutOptional(ast.types.find((type) => Schema.is(Schema.make<Schema.Codec<unknown>>(type))(json)), json)
+    const matchingMember = ast.types.find((type) => Schema.is(Schema.make<Schema.Codec<unknown>>(type))(json))
+    return withoutOptional(matchingMember, json)
   }
   if (ast._tag === "Arrays" && Array.isArray(json)) {
     return json.map((element, index) => withoutOptional(ast.elements[index] ?? ast.rest[0], element))
@@ -71,8 +83,11 @@ const schemaFingerprints = new WeakMap<Rpc.Any, string>()
 
 /** Returns the fingerprint of the payload's schema. */
 export const schemaFingerprint = (rpc: Rpc.Any): string => {
-  const result = schemaFingerprints.get(rpc) ??
-    fingerprint(Result.getOrNull(Result.try(() => Schema.toJsonSchemaDocument(payloadOf(rpc)))))
+  const cached = schemaFingerprints.get(rpc)
+  if (cached !== undefined) return cached
+  // All schemas that cannot be written as JSON Schema share the fingerprint of `null`.
+  const document = Result.getOrNull(Result.try(() => Schema.toJsonSchemaDocument(payloadOf(rpc))))
+  const result = fingerprint(document)
   schemaFingerprints.set(rpc, result)
   return result
 }

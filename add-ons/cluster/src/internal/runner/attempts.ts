@@ -8,6 +8,9 @@
  *
  * This file wraps Effect's service `Runners`, which sends each attempt. Only that service sees all attempts, because both
  * the clients (`entityClients.ts`) and Effect Cluster repeat calls.
+ *
+ * A **discarded** call has the option `discard`, so its caller waits for no reply. A **mark** is a special interruption
+ * that makes the client repeat a call (see `../messages/repeats.ts`).
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { monotonicMillis } from "@effect-gossip/lease/internal"
@@ -37,7 +40,7 @@ interface OpenCall {
   attemptCount: number
   /** The number of attempts that still wait for another runner. */
   openRemoteAttempts: number
-  /** Asks the runner of the last attempt whether it has died since that attempt was sent. */
+  /** Asks the runner of the last attempt whether it has died since then. It is absent until that attempt is sent. */
   askRunner?: Effect.Effect<Deaths.DeathCheck> | undefined
   /** One check for each runner that may have died while it had the call. */
   deathChecks: ReadonlyArray<Deaths.DeathCheck>
@@ -59,8 +62,9 @@ export const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefine
   if (call?.askRunner === undefined || call.isFatal) return
   const earlier = call.deathChecks
   const check = yield* call.askRunner
-  const checks = [...earlier, check]
-  call.deathChecks = checks.length < maxDeaths ? checks : yield* Effect.filter(checks, ({ hasDied }) => hasDied)
+  let checks = [...earlier, check]
+  if (checks.length >= maxDeaths) checks = yield* Effect.filter(checks, ({ hasDied }) => hasDied)
+  call.deathChecks = checks
   call.isFatal = call.deathChecks.length >= maxDeaths
 })
 
@@ -94,6 +98,7 @@ export const makeOpenCall = (clock: Clock): OpenCall => ({
   isFatal: false
 })
 
+/** Restores the errors in the replies from another node, and gives them readable messages. */
 const withDecodedErrors = <R extends Rpc.Any>(message: Message.Outgoing<R>, node: string): Message.Outgoing<R> =>
   message._tag === "OutgoingEnvelope" ? message : new Message.OutgoingRequest({
     ...message,
@@ -137,8 +142,49 @@ const isNeedlessInterrupt = <R extends Rpc.Any>(message: Message.Outgoing<R>): b
 }
 
 /**
- * Adds the age of the call to the headers of each repeat. Also restores the `PersistenceError` of a durable entity in
- * another process, which arrives as a defect.
+ * Returns a function that pauses after a runner has refused a message. Refusals can last for a whole deploy, so the
+ * pause is a tenth of the time since the first refusal, up to `maxPause`. For example, it is 300 ms after 3 s.
+ */
+const makePauseIfRefused = (clock: Clock) => {
+  const refusedAt = new WeakMap<object, number>()
+  return <E extends { readonly _tag: string }>(message: object, sent: Effect.Effect<void, E>) =>
+    Effect.tapError(sent, ({ _tag }) => {
+      if (_tag !== "EntityNotAssignedToRunner") return Effect.void
+      const since = refusedAt.get(message) ?? monotonicMillis(clock)
+      refusedAt.set(message, since)
+      const pause = Math.min(maxPause, Math.floor((monotonicMillis(clock) - since) / 10))
+      return pause > 0 ? Effect.sleep(pause) : Effect.void
+    })
+}
+
+/**
+ * Returns a function that lets a discarded call succeed if the runner knows its request id, and may have got an earlier
+ * attempt. The caller needs no reply, and a repeat would run the handler of an ordinary entity twice.
+ *
+ * If no earlier attempt can have reached this runner, the known request belongs to another process. The refusal then
+ * stays, so that `repeatIfKnown` repeats the call.
+ */
+const makeSucceedIfDelivered = () => {
+  /** For each discarded request, the runners that may have got it before a connection error. */
+  const possibleReceivers = new WeakMap<object, ReadonlySet<string>>()
+  return <E extends { readonly _tag: string }>(
+    message: object,
+    runner: Option.Option<RunnerAddress>,
+    sent: Effect.Effect<void, E>
+  ) =>
+    Effect.catch(sent, (error) => {
+      if (Option.isNone(runner)) return Effect.fail(error)
+      const { host } = runner.value
+      const receivers = possibleReceivers.get(message)
+      if (error._tag === "AlreadyProcessingMessage" && receivers?.has(host) === true) return Effect.void
+      if (error._tag === "RunnerUnavailable") possibleReceivers.set(message, new Set(receivers).add(host))
+      return Effect.fail(error)
+    })
+}
+
+/**
+ * Wraps the three ways in which Effect Cluster sends an attempt. `send` goes to another runner, `sendLocal` goes to
+ * this process, and `notify` carries the discarded and persisted calls to another runner.
  */
 export const layerRunners = Layer.effect(
   Runners,
@@ -146,45 +192,10 @@ export const layerRunners = Layer.effect(
     const runners = yield* Runners
     const attempts = yield* Attempts
     const clock = yield* Clock
-    const refusedAt = new WeakMap<object, number>()
-    /** For each discarded request, the runners that may have got it before a connection error. */
-    const possibleReceivers = new WeakMap<object, ReadonlySet<string>>()
-
-    /**
-     * Pauses after a runner has refused a message. Refusals can last for a whole deploy, so the pause is a tenth of the
-     * time since the first refusal, up to `maxPause`. For example, it is 300 ms after 3 s.
-     */
-    const pauseIfRefused = <E extends { readonly _tag: string }>(message: object, sent: Effect.Effect<void, E>) =>
-      Effect.tapError(sent, ({ _tag }) => {
-        if (_tag !== "EntityNotAssignedToRunner") return Effect.void
-        const since = refusedAt.get(message) ?? monotonicMillis(clock)
-        refusedAt.set(message, since)
-        const pause = Math.min(maxPause, Math.floor((monotonicMillis(clock) - since) / 10))
-        return pause > 0 ? Effect.sleep(pause) : Effect.void
-      })
-
-    /**
-     * Lets a discarded call succeed if the runner knows its request id, and may have got an earlier attempt. The caller
-     * needs no reply, and a repeat would run the handler of an ordinary entity twice.
-     *
-     * If no earlier attempt can have reached this runner, the known request belongs to another process. The refusal
-     * then stays, so that `repeatIfKnown` repeats the call.
-     */
-    const succeedIfDelivered = <E extends { readonly _tag: string }>(
-      message: object,
-      runner: Option.Option<RunnerAddress>,
-      sent: Effect.Effect<void, E>
-    ) =>
-      Effect.catch(sent, (error) => {
-        if (Option.isNone(runner)) return Effect.fail(error)
-        const { host } = runner.value
-        const receivers = possibleReceivers.get(message)
-        if (error._tag === "AlreadyProcessingMessage" && receivers?.has(host) === true) return Effect.void
-        if (error._tag === "RunnerUnavailable") possibleReceivers.set(message, new Set(receivers).add(host))
-        return Effect.fail(error)
-      })
-
-    const { id: self } = yield* (yield* Membership).self
+    const pauseIfRefused = makePauseIfRefused(clock)
+    const succeedIfDelivered = makeSucceedIfDelivered()
+    const membership = yield* Membership
+    const { id: self } = yield* membership.self
     const ask = yield* Deaths.make
 
     const onSent = (call: OpenCall | undefined, host: string) => {
@@ -197,7 +208,8 @@ export const layerRunners = Layer.effect(
       return id === undefined ? undefined : attempts.get(id)
     }
 
-    const withRepeatHeaders = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
+    /** Counts an attempt, and returns its message. From the second attempt on, that has the headers of a repeat. */
+    const beginAttempt = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
       if (message._tag === "OutgoingEnvelope") return message
       const { annotations, context, envelope: first, lastReceivedReply, respond, rpc } = message
       const call = callOf(message)
@@ -219,7 +231,7 @@ export const layerRunners = Layer.effect(
           Effect.suspend(() => {
             if (isNeedlessInterrupt(options.message)) return Effect.void
             const { host } = options.address
-            const message = withDecodedErrors(withRepeatHeaders(options.message), host)
+            const message = withDecodedErrors(beginAttempt(options.message), host)
             const sent = repeatIfKnown(message, runners.send({ ...options, message }))
             const call = callOf(options.message)
             if (call === undefined) return sent
@@ -234,14 +246,14 @@ export const layerRunners = Layer.effect(
       sendLocal: (options) =>
         Effect.suspend(() => {
           onSent(callOf(options.message), self)
-          const message = withRepeatHeaders(options.message)
+          const message = beginAttempt(options.message)
           return repeatIfKnown(message, runners.sendLocal({ ...options, message }))
         }),
       notify: (options) =>
         pauseIfRefused(
           options.message,
           Effect.suspend(() => {
-            const message = withRepeatHeaders(options.message)
+            const message = beginAttempt(options.message)
             const sent = runners.notify({ ...options, message })
             return repeatIfKnown(message, succeedIfDelivered(options.message, options.address, sent))
           })

@@ -1,5 +1,5 @@
 /**
- * `RunnerServer.layer`, but a runner that stops does not interrupt its callers.
+ * Effect's `RunnerServer.layer`, changed so that a runner that stops does not interrupt its callers.
  *
  * When Effect's server stops, it answers open calls with an interruption, which ends the fiber of the caller. With this
  * layer, the caller gets an error or a closed connection instead. The caller then reads its reply from the storage, or
@@ -27,6 +27,7 @@ const layerStorage = Layer.effect(
     MessageStorage.of({
       ...storage,
       registerReplyHandler: Effect.fnUntraced(function*(message) {
+        // Wait in a child fiber, so that its interruption does not end this fiber.
         const waiter = yield* Effect.forkChild(storage.registerReplyHandler(message), { startImmediately: true })
         const exit = yield* Fiber.await(waiter)
         if (!Exit.hasInterrupts(exit)) return yield* exit
@@ -43,6 +44,7 @@ export const layer = Layer.unwrap(Effect.gen(function*() {
   const stopSending = Effect.sync(() => {
     isClosing = true
   })
+  // A layer closes before the layers that it depends on. So the sending stops before the server sends its interruptions.
   return Layer.effectDiscard(Effect.addFinalizer(() => stopSending)).pipe(
     Layer.provide(RunnerServer.layer),
     Layer.provide([
