@@ -42,14 +42,18 @@ type Keys = Parameters<Reactivity.Reactivity["invalidate"]>[0]
  */
 const everyQuery = "@effect-gossip/services/everyQuery"
 
-const tracked = (keys: Keys): Keys => Array.isArray(keys) ? [...keys, everyQuery] : { ...keys, [everyQuery]: [] }
+const withEveryQueryKey = (keys: Keys): Keys =>
+  Array.isArray(keys) ? [...keys, everyQuery] : { ...keys, [everyQuery]: [] }
 
+/**
+ * Patches an instance of `Reactivity` until the scope closes, so that each new query also has the key `everyQuery`.
+ */
 const track = (reactivity: Reactivity.Reactivity) => {
   const { query, registerUnsafe, stream } = reactivity
   const tracking: Partial<Reactivity.Reactivity> = {
-    query: (keys, effect) => query(tracked(keys), effect),
-    registerUnsafe: (keys, handler) => registerUnsafe(tracked(keys), handler),
-    stream: (keys, effect) => stream(tracked(keys), effect)
+    query: (keys, effect) => query(withEveryQueryKey(keys), effect),
+    registerUnsafe: (keys, handler) => registerUnsafe(withEveryQueryKey(keys), handler),
+    stream: (keys, effect) => stream(withEveryQueryKey(keys), effect)
   }
   return Effect.acquireRelease(
     Effect.sync(() => Object.assign(reactivity, tracking)),
@@ -72,6 +76,15 @@ const layerTrackedReactivity = Layer.provideMerge(
  */
 const maxRecentKeys = 1024
 
+/** Adds an encoded key as the newest one, and forgets the oldest one if the set is full. */
+const rememberKey = (recent: Set<string>, text: string): void => {
+  recent.delete(text)
+  recent.add(text)
+  if (recent.size <= maxRecentKeys) return
+  const [oldest] = recent
+  recent.delete(oldest!)
+}
+
 const Ids = Schema.Array(Schema.Unknown)
 const KeysText = Schema.fromJsonString(Schema.Union([Ids, Schema.Record(Schema.String, Ids)]))
 const decode = Schema.decodeOption(KeysText)
@@ -85,16 +98,19 @@ const encode = (keys: Keys) =>
       Option.exists(decode(text), (copy) => Hash.hash(copy) === Hash.hash(keys))
   )
 
-// Converts a number to a string. Effect compares them as strings anyway, and JSON cannot represent every number
+/** Converts a number to a string. Effect compares numbers as strings anyway, and JSON cannot represent all of them. */
 const normalize = (key: unknown) => typeof key === "bigint" || typeof key === "number" ? String(key) : key
 
-/** Splits a group of keys into individual keys. */
+/**
+ * Splits a group of keys into individual keys. For example, `{ users: [1, 2] }` gives the three keys `["users"]`, `{
+ * users: ["1"] }` and `{ users: ["2"] }`.
+ */
 const split = (keys: Keys): ReadonlyArray<Keys> =>
   Schema.is(Ids)(keys)
     ? keys.map((key) => [normalize(key)])
     : Object.entries(keys).flatMap(([table, ids]) => [[table], ...ids.map((id) => ({ [table]: [normalize(id)] }))])
 
-/** The keys to send when `withBatch` ends. */
+/** The keys to send when `withBatch` ends. Outside of `withBatch`, the value is undefined. */
 const Batch = Context.Reference<Array<Keys> | undefined>("@effect-gossip/services/GossipReactivity/Batch", {
   defaultValue: () => undefined
 })
@@ -102,13 +118,6 @@ const Batch = Context.Reference<Array<Keys> | undefined>("@effect-gossip/service
 const make = Effect.gen(function*() {
   const local = yield* Reactivity.Reactivity
   const recent = new Set<string>()
-  const remember = (text: string): void => {
-    recent.delete(text)
-    recent.add(text)
-    if (recent.size <= maxRecentKeys) return
-    const [oldest] = recent
-    recent.delete(oldest!)
-  }
   const rerun = (texts: ReadonlyArray<string>) =>
     local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
   const send = yield* Invalidations.make("Reactivity", {
@@ -116,7 +125,7 @@ const make = Effect.gen(function*() {
     // query would throw on each retry.
     onMissed: () => Effect.ignoreCause(rerun([JSON.stringify([everyQuery]), ...recent]), { log: "Warn" }),
     onKeys: (texts) => {
-      texts.forEach(remember)
+      for (const text of texts) rememberKey(recent, text)
       return rerun(texts)
     }
   })

@@ -46,6 +46,7 @@ const replayTime = 60_000
  */
 const maxPause = 30_000
 
+/** Maximum number of tracked senders. Any sign of a further sender counts as a loss. */
 const maxSenders = 16_384
 
 /** Maximum number of batches of one sender that are recorded while an earlier batch is missing. */
@@ -58,7 +59,7 @@ class ReceivedBatches {
   #latest = 0
   /** The numbers of the batches that have arrived while an earlier batch is missing. */
   readonly #ahead = new Set<number>()
-  /** Set while the node waits for missing batches, whose highest number is `upTo`. */
+  /** Set while the node waits for missing batches. `upTo` is the highest number that it waits for. */
   #gap: { readonly upTo: number; readonly since: number } | undefined
 
   get isComplete(): boolean {
@@ -79,7 +80,10 @@ class ReceivedBatches {
     if (number <= this.#covered) return false
     this.expect(number)
     if (this.#ahead.size < maxAhead) this.#ahead.add(number)
-    while (this.#ahead.delete(this.#covered + 1)) this.#covered++
+    while (this.#ahead.has(this.#covered + 1)) {
+      this.#covered++
+      this.#ahead.delete(this.#covered)
+    }
     return true
   }
 
@@ -136,13 +140,15 @@ export class LossDetector {
   #hasSeenFault = false
   /** The time of the second drop, if one is planned: see `repeatTime`. */
   #repeatAt: number | undefined
+  /** Whether the next call of `takeLoss` makes the node drop its cache. */
   #hasMissed = false
 
   /**
-   * Whether a missed batch may date from before the join, so that values which other nodes have stored are still
-   * fresh. This ends with the first lost sender, because that sender may have changed any value without telling a node.
+   * Whether this node has joined so recently that a missed batch may date from before its start. The other nodes have
+   * applied such a batch, so the values that they have stored are still fresh. The result is false once a sender is
+   * lost, because that sender may have changed any value without telling a node.
    */
-  isNew(now: number): boolean {
+  hasJustJoined(now: number): boolean {
     return this.#expectsReplays(now) && !this.#hasSeenFault
   }
 
@@ -170,6 +176,7 @@ export class LossDetector {
     return sender.batches.add(batch.number)
   }
 
+  /** Records that `Presence` lists a sender, with `latest` as the number of its latest batch. */
   list(node: string, id: number, latest: number, now: number): void {
     const sender = this.#findOrAdd(node, id, now)
     // Drop the cache when a lost sender returns, because it may have changed data since the drop at its loss. Do the
@@ -196,7 +203,8 @@ export class LossDetector {
 
   /** Returns true if the node must drop its cache now, and assumes that it does. Call it about once a second. */
   takeLoss(now: number): boolean {
-    if (this.#checkedAt !== undefined && now - this.#checkedAt > maxPause) this.markMissed()
+    const wasPaused = this.#checkedAt !== undefined && now - this.#checkedAt > maxPause
+    if (wasPaused) this.markMissed()
     this.#checkedAt = now
     for (const [key, sender] of this.#senders) {
       if (sender.listing._tag !== "Replayed") this.#checkGap(sender, now)

@@ -9,6 +9,9 @@ import * as Random from "effect/Random"
  * if all processes have the same random seed.
  */
 export const uniqueId = Effect.gen(function*() {
-  const { id } = yield* (yield* Membership).self
-  return Hash.string(id) + Math.floor(yield* Clock.currentTimeMillis) + (yield* Random.nextIntBetween(0, 2 ** 48))
+  const membership = yield* Membership
+  const { id: name } = yield* membership.self
+  const now = yield* Clock.currentTimeMillis
+  const random = yield* Random.nextIntBetween(0, 2 ** 48)
+  return Hash.string(name) + Math.floor(now) + random
 })

@@ -3,7 +3,10 @@ import * as Presence from "@effect-gossip/core/Presence"
 import * as Topic from "@effect-gossip/core/Topic"
 import * as Schema from "effect/Schema"
 
-/** A channel names one cache. `id` tells apart the senders that one node has on this channel. */
+/**
+ * Identifies a sender of invalidated keys within its node. `channel` is the name of a cache, or `Reactivity`. `id`
+ * tells apart the senders that one node has on this channel.
+ */
 const Sender = Schema.Struct({ channel: Schema.String, id: Schema.Int })
 export type Sender = typeof Sender.Type
 
@@ -12,7 +15,9 @@ export type Sender = typeof Sender.Type
 export class Batches extends Topic.Service<Batches>()("@effect-gossip/services/Invalidations", {
   payload: Schema.Struct({
     id: Sender.fields.id,
+    /** Counts the batches of this sender, from 1. */
     number: Schema.Int,
+    /** Whether the sender stops after this batch. */
     isLast: Schema.Boolean,
     keys: Schema.Array(Schema.String)
   }),

@@ -39,7 +39,7 @@ export const makeSender = Effect.fnUntraced(function*(self: Sender) {
   const batches = (yield* Batches).channel(self.channel)
   const senders = yield* Senders
   const unsent = new Set<string>()
-  let latest = 0
+  let latestNumber = 0
 
   const limitWarnings = makeLogLimit()
   const warnOfLoss = ({ message }: Error) =>
@@ -51,8 +51,8 @@ export const makeSender = Effect.fnUntraced(function*(self: Sender) {
   // everything.
   const publish = ({ isLast }: { readonly isLast: boolean }) =>
     Effect.suspend(() => {
-      latest++
-      return batches.publish({ id: self.id, number: latest, isLast, keys: takeBatch(unsent) }).pipe(
+      latestNumber++
+      return batches.publish({ id: self.id, number: latestNumber, isLast, keys: takeBatch(unsent) }).pipe(
         Effect.catchTag("BroadcastError", warnOfLoss),
         Effect.ignore
       )
@@ -63,26 +63,26 @@ export const makeSender = Effect.fnUntraced(function*(self: Sender) {
     step: () => {}
   })
 
-  yield* senders.track(self, latest)
+  yield* senders.track(self, latestNumber)
   yield* Effect.addFinalizer(() =>
     Effect.timeoutOption(Effect.andThen(flush, publish({ isLast: true })), publishTimeout)
   )
-  const announceLatest = yield* makeWorker(
-    Effect.suspend(() => senders.set(self, latest)).pipe(Effect.ignore, Effect.delay(announceDelay))
+  const scheduleAnnouncement = yield* makeWorker(
+    Effect.suspend(() => senders.set(self, latestNumber)).pipe(Effect.ignore, Effect.delay(announceDelay))
   )
   // Yield first, so that all keys that are invalidated in the same tick go into one batch.
-  const send = yield* makeWorker(
-    Effect.yieldNow.pipe(Effect.andThen(flush), Effect.andThen(Effect.sync(announceLatest)))
+  const scheduleFlush = yield* makeWorker(
+    Effect.yieldNow.pipe(Effect.andThen(flush), Effect.andThen(Effect.sync(scheduleAnnouncement)))
   )
 
   /** Makes the other nodes see a gap, so that they drop everything. This replaces a key that cannot be sent. */
   const skipBatchNumber = (): void => {
-    latest++
+    latestNumber++
   }
 
   return (key: string): void => {
     if (key.length <= maxKeyLength && unsent.size < maxUnsent) unsent.add(key)
     else skipBatchNumber()
-    send()
+    scheduleFlush()
   }
 })

@@ -33,10 +33,10 @@ export interface Subscriber<E> {
   /** Receives the keys of other senders. If the effect fails, `onMissed` runs. */
   readonly onKeys: (keys: ReadonlyArray<string>) => Effect.Effect<unknown, E>
   /**
-   * Runs when this node may have missed keys, and again after a failure. `isNew` means that this node has just joined,
-   * so the keys may have been invalidated before its start.
+   * Runs when this node may have missed keys, and again after a failure. With `hasJustJoined`, the keys may have been
+   * invalidated before the start of this node.
    */
-  readonly onMissed: (isNew: boolean) => Effect.Effect<unknown, E>
+  readonly onMissed: (loss: { readonly hasJustJoined: boolean }) => Effect.Effect<unknown, E>
 }
 
 /**
@@ -51,29 +51,36 @@ export interface Subscriber<E> {
  */
 const absentMembers = (members: ReadonlyArray<Member>): ReadonlySet<string> => {
   const alive = members.filter(({ status }) => status === "Alive")
-  const silent = members.filter(({ status }) => status === "Suspect" || status === "Dead")
-  return new Set(alive.length > silent.length ? [] : silent.map(({ id }) => id))
+  const failing = members.filter(({ status }) => status === "Suspect" || status === "Dead")
+  const hasMajority = alive.length > failing.length
+  return new Set(hasMajority ? [] : failing.map(({ id }) => id))
 }
 
 /**
  * Runs a task until the scope closes. Ignores its error, because the tasks fail only when the node has ended or has
  * closed the list of senders, and no invalidation can arrive then.
  */
-const start = <E>(task: Effect.Effect<unknown, E>) => Effect.forkScoped(Effect.ignore(task), { startImmediately: true })
+const runInBackground = <E>(task: Effect.Effect<unknown, E>) =>
+  Effect.forkScoped(Effect.ignore(task), { startImmediately: true })
 
+/**
+ * Passes the invalidations on the channel of `self` to a subscriber, until the scope closes. `self` is the sender that
+ * belongs to the same cache, so its own batches are skipped.
+ */
 export const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMissed }: Subscriber<E>) {
   const batches = yield* (yield* Batches).channel(self.channel).subscribe({ onGap: () => Effect.void })
   const senders = yield* Senders
   const now = yield* monotonicTime
   const membership = yield* Membership
-  const { id: name } = yield* membership.self
+  const { id: ownName } = yield* membership.self
   const { channel } = self
   const detector = new LossDetector()
   const reportDefect = yield* ReportDefect
-  const isOther = (node: string, sender: Sender) =>
-    sender.channel === channel && (sender.id !== self.id || node !== name)
+  const isOtherSender = (node: string, sender: Sender) =>
+    sender.channel === channel && (sender.id !== self.id || node !== ownName)
 
-  const apply = (handle: () => Effect.Effect<unknown, E | Cause.TimeoutError>) =>
+  /** Runs `onKeys` or `onMissed`. A failure counts as a loss, so `onMissed` runs after the next check for losses. */
+  const runHandler = (handle: () => Effect.Effect<unknown, E | Cause.TimeoutError>) =>
     Effect.catchCause(Effect.suspend(handle), (cause) => {
       detector.markMissed()
       reportDefect(`an invalidation of ${channel}`, cause)
@@ -83,25 +90,25 @@ export const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, 
   const applyBatches = Stream.runForEachArray(batches, (messages) => {
     const keys: Array<string> = []
     for (const { origin, payload } of messages) {
-      if (!isOther(origin, { channel, id: payload.id })) continue
+      if (!isOtherSender(origin, { channel, id: payload.id })) continue
       const mustApply = detector.receive(origin, payload.id, payload, now())
       if (!mustApply) continue
       for (const key of payload.keys) keys.push(key)
     }
-    return keys.length === 0 ? Effect.void : apply(() => Effect.timeout(onKeys(keys), maxApplyTime))
+    return keys.length === 0 ? Effect.void : runHandler(() => Effect.timeout(onKeys(keys), maxApplyTime))
   })
 
-  const list = ({ key, owner, value }: Presence.Entry<Sender, number>): void => {
-    if (isOther(owner, key)) detector.list(owner, key.id, value, now())
+  const markListed = ({ key, owner, value }: Presence.Entry<Sender, number>): void => {
+    if (isOtherSender(owner, key)) detector.list(owner, key.id, value, now())
   }
-  const unlist = ({ key, owner }: { readonly key: Sender; readonly owner: string }): void => {
-    if (isOther(owner, key)) detector.unlist(owner, key.id, now())
+  const markUnlisted = ({ key, owner }: { readonly key: Sender; readonly owner: string }): void => {
+    if (isOtherSender(owner, key)) detector.unlist(owner, key.id, now())
   }
 
   const followSenders = Stream.runForEachArray(senders.changes, (changes) => Effect.sync(() => {
     for (const change of changes) {
-      if (change._tag === "Left") unlist(change)
-      else list(change)
+      if (change._tag === "Left") markUnlisted(change)
+      else markListed(change)
     }
   }))
 
@@ -110,32 +117,32 @@ export const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, 
     Effect.fnUntraced(function*() {
       const absent = absentMembers(yield* membership.knownMembers)
       for (const entry of yield* senders.entries) {
-        if (absent.has(entry.owner)) unlist(entry)
-        else list(entry)
+        if (absent.has(entry.owner)) markUnlisted(entry)
+        else markListed(entry)
       }
       yield* Effect.sleep(membersInterval)
     })
   )
 
-  yield* start(applyBatches)
-  yield* start(followSenders)
-  yield* start(followMembers)
+  yield* runInBackground(applyBatches)
+  yield* runInBackground(followSenders)
+  yield* runInBackground(followMembers)
 
-  const drop = yield* makeWorker(
+  const scheduleDrop = yield* makeWorker(
     Effect.andThen(
       Metric.update(Metric.withAttributes(drops, { channel }), 1),
-      apply(() => onMissed(detector.isNew(now())))
+      runHandler(() => onMissed({ hasJustJoined: detector.hasJustJoined(now()) }))
     )
   )
   const checkForLoss = Effect.gen(function*() {
     yield* Effect.retry(senders.awaitSynced, everySecond)
-    for (const entry of yield* senders.entries) list(entry)
+    for (const entry of yield* senders.entries) markListed(entry)
     detector.markSynced(now())
     const dropIfMissed = Effect.sync(() => {
       const hasMissed = detector.takeLoss(now())
-      if (hasMissed) drop()
+      if (hasMissed) scheduleDrop()
     })
     yield* Effect.repeat(dropIfMissed, everySecond)
   })
-  yield* start(checkForLoss)
+  yield* runInBackground(checkForLoss)
 })

@@ -45,7 +45,7 @@ const handoffGracePeriod = "1 second"
 /** Minimum time between two scans of the counts in the background. */
 const scanInterval = "200 millis"
 
-/** A peer has at least this many milliseconds to merge a batch of counts, even if checks have a shorter timeout. */
+/** A peer has at least this many milliseconds to merge a batch of counts, even if `timeout` is shorter. */
 const minMergeTimeout = 1000
 
 /** How often, and for how long, a joining node greets a peer that does not answer. */
@@ -56,14 +56,16 @@ const concurrently = { concurrency: "unbounded", discard: true } as const
 
 export type CountHandoff = Effect.Success<ReturnType<typeof make>>
 
+/** @param timeout the time limit of a request to consume tokens, in milliseconds */
 export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, timeout: number) {
   const now = yield* monotonicTime
   const lock = yield* Semaphore.make(1)
   const runForPeer = yield* FiberMap.makeRuntime<never, string>()
-  /** The peers that may have owned keys of this node, and whose handoff or its grace period has not ended. */
+  /** The peers that may have owned keys of this node, until their handoff and its grace period have ended. */
   const pendingSources = new Set<string>()
 
-  const send = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
+  /** Sends counts to their owner. If that fails, or the peer is leaving, a later scan sends the counts again. */
+  const sendBatch = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
     const batch = counts.read(entries.map(([key]) => key), now())
     const peerRole = yield* peers.call(
       owner,
@@ -75,7 +77,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
   }, Effect.ignore())
 
   const scan = Effect.gen(function*() {
-    // Limit the scan to the current number of counts, because new checks could otherwise prolong it without end.
+    // Limit the scan to the current number of counts, because new requests could otherwise prolong it without end.
     for (const page of Iterable.chunksOf(Iterable.take(counts.entries, counts.entries.size), maxBatch)) {
       const owners = peers.owners()
       const misplaced = page.filter(([key, { knownTo }]) => {
@@ -83,20 +85,20 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
         return owner !== peers.self && owner !== knownTo
       })
       const groups = Object.entries(Arr.groupBy(misplaced, ([key]) => owners.ownerOf(key)))
-      yield* Effect.forEach(groups, ([owner, entries]) => send(owner, entries), concurrently)
+      yield* Effect.forEach(groups, ([owner, entries]) => sendBatch(owner, entries), concurrently)
       yield* Effect.yieldNow
     }
   })
 
   /** Sends each count that its owner may lack. Starts again if the owners change in the meantime. */
-  const push = lock.withPermit(Effect.gen(function*() {
+  const sendAllCounts = lock.withPermit(Effect.gen(function*() {
     let scanned: KeyOwners | undefined
     while (scanned !== peers.owners()) {
       scanned = peers.owners()
       yield* scan
     }
   }))
-  const schedule = yield* makeWorker(Effect.andThen(push, Effect.sleep(scanInterval)))
+  const scheduleSending = yield* makeWorker(Effect.andThen(sendAllCounts, Effect.sleep(scanInterval)))
 
   const requestCounts = (name: string) =>
     Effect.ignore(peers.call(name, handoffTimeout, (peer, ownRole) => peer.handOver({ role: ownRole })))
@@ -104,7 +106,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     Effect.delay(Effect.sync(() => pendingSources.delete(name)), handoffGracePeriod)
 
   peers.onChange((change) => {
-    schedule()
+    scheduleSending()
     if (change._tag !== "OwnerAppeared" || peers.role() !== "Owner") return
     // An unknown peer already is an owner, for example at the end of a partition. It may have counted some of this
     // node's keys in the meantime, so request these counts.
@@ -114,7 +116,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
   })
 
   // Greets a peer repeatedly until it answers, because a member refuses calls until it has learned of this node.
-  const introduce = (name: string) =>
+  const greetUntilAnswered = (name: string) =>
     peers.greet(name).pipe(
       Effect.repeat({
         until: (hasAnswered) => hasAnswered || !peers.owners().peers.includes(name),
@@ -124,8 +126,8 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     )
 
   return {
-    push,
-    schedule,
+    sendAllCounts,
+    scheduleSending,
 
     /** Returns the sources: the peers that may still have a newer count for a key that this node owns. */
     sources: (): ReadonlyArray<string> => {
@@ -137,7 +139,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
 
     /** Makes this node an owner, and waits for the counts of its keys. */
     join: Effect.gen(function*() {
-      yield* Effect.forEach(peers.owners().peers, introduce, concurrently)
+      yield* Effect.forEach(peers.owners().peers, greetUntilAnswered, concurrently)
       const names = peers.owners().peers
       for (const name of names) pendingSources.add(name)
       yield* peers.become("Owner")
@@ -149,7 +151,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     leave: Effect.gen(function*() {
       yield* peers.become("Leaving")
       yield* Effect.forEach(peers.owners().peers, peers.greet, concurrently)
-      yield* push
+      yield* sendAllCounts
     })
   }
 })

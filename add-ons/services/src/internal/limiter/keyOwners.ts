@@ -9,6 +9,7 @@ import type { Role } from "./messages.ts"
 
 type Owner = PrimaryKey.PrimaryKey & { readonly name: string }
 
+/** Returns a function that finds the node for a key, if there is any node. Its first call builds the hash ring. */
 const ringOf = (names: ReadonlyArray<string>) => {
   const nodes = names.map((name) => ({ name, [PrimaryKey.symbol]: () => name }))
   let ring: HashRing.HashRing<Owner> | undefined
@@ -25,19 +26,20 @@ export class KeyOwners {
   /** The peers that still hand off their counts before they stop. */
   readonly leaving: ReadonlyArray<string>
   readonly #self: string
-  readonly #rings: Record<"all" | "reachable" | "relays", ReturnType<typeof ringOf>>
+  /** The hash rings of all owners, of the reachable owners, and of the reachable owners without this node. */
+  readonly #rings: Record<"all" | "reachable" | "reachablePeers", ReturnType<typeof ringOf>>
   readonly #reachesAll: boolean
 
   constructor(self: string, roles: ReadonlyMap<string, Role>, unreachable: ReadonlySet<string>) {
     const names = [...roles.keys()]
-    const owning = [...roles.values()].includes("Owner") ? "Owner" : "Joining"
-    const all = names.filter((name) => roles.get(name) === owning)
+    const owningRole = [...roles.values()].includes("Owner") ? "Owner" : "Joining"
+    const all = names.filter((name) => roles.get(name) === owningRole)
     const reachable = all.filter((name) => !unreachable.has(name))
-    const relays = reachable.filter((name) => name !== self)
+    const reachablePeers = reachable.filter((name) => name !== self)
     this.peers = names.filter((name) => name !== self && !unreachable.has(name))
     this.leaving = this.peers.filter((name) => roles.get(name) === "Leaving")
     this.#self = self
-    this.#rings = { all: ringOf(all), reachable: ringOf(reachable), relays: ringOf(relays) }
+    this.#rings = { all: ringOf(all), reachable: ringOf(reachable), reachablePeers: ringOf(reachablePeers) }
     this.#reachesAll = reachable.length === all.length
   }
 
@@ -53,6 +55,8 @@ export class KeyOwners {
    */
   firstHopOf(key: string): string {
     if (this.#reachesAll) return this.ownerOf(key)
-    return this.#rings.all(key) === this.#self ? this.#self : this.#rings.relays(key) ?? this.#self
+    const isOwnKey = this.#rings.all(key) === this.#self
+    if (isOwnKey) return this.#self
+    return this.#rings.reachablePeers(key) ?? this.#self
   }
 }

@@ -36,6 +36,7 @@ const Amount = Schema.Number
 /** The key of a count. It begins with `w` for a fixed window, or `b` for a token bucket: see `keyOf` in `counts.ts`. */
 const Key = Schema.String.check(Schema.isMaxLength(maxKeyLength))
 
+/** A node is `Joining` while it starts, then the `Owner` of a share of the keys, and `Leaving` while it stops. */
 export const Role = Schema.Literals(["Joining", "Owner", "Leaving"])
 export type Role = typeof Role.Type
 
@@ -43,7 +44,9 @@ export interface Check {
   readonly key: string
   readonly tokens: number
   readonly limit: number
+  /** The time per token. For example, a limit of 100 tokens per minute gives 600. */
   readonly refillMillis: number
+  /** Whether the tokens are granted even if they exceed the limit. */
   readonly allowOverflow: boolean
 }
 
@@ -88,10 +91,13 @@ export class Requests extends RpcGroup.make(
   Rpc.make("check", {
     payload: {
       role: Role,
+      /** The number of nodes to which the checks have travelled, including the receiver. */
       hops: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: maxHops })),
+      /** The id of the batch in which the checks have started. It lets a node recognize a check that arrives twice. */
       trip: Schema.String.check(Schema.isMaxLength(64)),
       checks: PackedChecks
     },
+    // One packed `Answer` for each check, in the same order.
     success: Schema.Uint8Array
   }),
   Rpc.make("read", { payload: { role: Role, keys: batchOf(Key) }, success: batchOf(KeyedCount) }),

@@ -1,6 +1,6 @@
 /**
  * Encodes batches of rate limit checks and their answers as rows of little-endian doubles, one row for each. This is
- * faster than a struct schema for each row, whose encoding takes about a third of the total time of a check.
+ * faster than a struct schema for each row, which would take about a third of the total time of a check.
  */
 import { type Answer, answerSize, type Check, checkSize, fieldSize, maxBatch } from "./messages.ts"
 

@@ -45,6 +45,16 @@ const failAfter = (millis: number) =>
  */
 type Change = { readonly _tag: "OwnerAppeared"; readonly name: string } | { readonly _tag: "Other" }
 
+const makeClients = () => MemberRpc.client(Requests, { endpoint })
+
+type Client = ReturnType<Effect.Success<ReturnType<typeof makeClients>>["to"]>
+
+/** Sends an RPC through the client for one peer. */
+export type Request<A> = (
+  client: Client,
+  ownRole: Role
+) => Effect.Effect<A, { readonly message: string }>
+
 type Listener = (change: Change) => void
 
 export type Peers = Effect.Success<ReturnType<typeof make>>
@@ -53,7 +63,7 @@ export type Peers = Effect.Success<ReturnType<typeof make>>
 export const make = Effect.fnUntraced(function*(answerTime: number) {
   const { id: self } = yield* (yield* Membership).self
   const presence = yield* Roles
-  const { to } = yield* MemberRpc.client(Requests, { endpoint })
+  const { to: clientFor } = yield* makeClients()
   const roleRefreshes = yield* FiberMap.make<string>()
   const recoveries = yield* FiberMap.make<string>()
   const roles = new Map<string, Role>([[self, "Joining"]])
@@ -61,7 +71,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   const listeners: Array<Listener> = []
   /** Computed on demand, and discarded at each change. */
   let owners: KeyOwners | undefined
-  const role = () => roles.get(self)!
+  const ownRole = () => roles.get(self)!
 
   const announceChange = (change: Change) => {
     owners = undefined
@@ -75,21 +85,30 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     if (next === undefined) roles.delete(name)
     else roles.set(name, next)
     unreachable.delete(name)
-    announceChange(previous === undefined && next === "Owner" ? { _tag: "OwnerAppeared", name } : { _tag: "Other" })
+    const hasOwnerAppeared = previous === undefined && next === "Owner"
+    announceChange(hasOwnerAppeared ? { _tag: "OwnerAppeared", name } : { _tag: "Other" })
   }
 
-  const readPresence = (name: string) =>
+  const adoptPublishedRole = (name: string) =>
     name === self ? Effect.void : Effect.map(Effect.orDie(presence.of(name)), ([entry]) => setRole(name, entry?.value))
-  yield* presence.listen(({ owner }) => readPresence(owner))
+  yield* presence.listen(({ owner }) => adoptPublishedRole(owner))
 
+  /** Tells a peer the role of this node. Returns whether the peer has answered in time. */
   const greet = (name: string) =>
-    Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), failAfter(answerTime))))
+    Effect.suspend(() =>
+      Effect.isSuccess(Effect.raceFirst(clientFor(name).greet({ role: ownRole() }), failAfter(answerTime)))
+    )
 
   // Sends the RPC `greet` to an unreachable peer until it answers. The status of the member cannot replace this test:
   // the failure detector also probes through other members, so a member can be alive while direct calls to it fail.
   const recover = Effect.fnUntraced(function*(name: string) {
-    while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
-    if (unreachable.delete(name)) announceChange({ _tag: "Other" })
+    while (unreachable.has(name)) {
+      const hasAnswered = yield* greet(name)
+      if (hasAnswered) break
+      yield* Effect.sleep(retryInterval)
+    }
+    const wasUnreachable = unreachable.delete(name)
+    if (wasUnreachable) announceChange({ _tag: "Other" })
   })
 
   const firstRetryDelay = answerTime / 10
@@ -97,7 +116,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     if (unreachable.has(name) || !roles.has(name)) return
     unreachable.add(name)
     announceChange({ _tag: "Other" })
-    if (roles.get(name) === "Owner" && role() === "Owner") {
+    if (roles.get(name) === "Owner" && ownRole() === "Owner") {
       yield* Effect.logWarning(`this node sends no rate limit checks to ${name} until it answers again: ${problem}`)
     }
     yield* FiberMap.run(recoveries, name, Effect.delay(recover(name), firstRetryDelay))
@@ -105,7 +124,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
 
   return {
     self,
-    role,
+    role: ownRole,
     greet,
     owners: () => {
       owners ??= new KeyOwners(self, roles, unreachable)
@@ -120,7 +139,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
       Effect.tapError(() => Effect.sleep(retryInterval)),
       Effect.eventually,
       Effect.andThen(Effect.orDie(presence.entries)),
-      Effect.flatMap(Effect.forEach(({ owner }) => readPresence(owner)))
+      Effect.flatMap(Effect.forEach(({ owner }) => adoptPublishedRole(owner)))
     ),
 
     become: Effect.fnUntraced(function*(next: Role) {
@@ -132,16 +151,16 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     recordRole: Effect.fnUntraced(function*(name: string, stated: Role) {
       if (name === self || roles.get(name) === stated) return
       setRole(name, stated)
-      yield* FiberMap.run(roleRefreshes, name, Effect.delay(readPresence(name), statedRoleLifetime))
+      yield* FiberMap.run(roleRefreshes, name, Effect.delay(adoptPublishedRole(name), statedRoleLifetime))
     }),
 
     /** Calls a peer. If the call fails or takes more than `millis`, the peer counts as unreachable. */
     call: <A>(
       name: string,
       millis: number,
-      request: (client: ReturnType<typeof to>, role: Role) => Effect.Effect<A, { readonly message: string }>
+      request: Request<A>
     ) =>
-      Effect.suspend(() => request(to(name), role())).pipe(
+      Effect.suspend(() => request(clientFor(name), ownRole())).pipe(
         Effect.raceFirst(failAfter(millis)),
         Effect.tapError(({ message }) => markUnreachable(name, message)),
         Effect.withTracerEnabled(false)

@@ -24,15 +24,17 @@ import { uniqueId } from "../uniqueId.ts"
 import { makeWorker } from "../worker.ts"
 import type { Counts } from "./counts.ts"
 import type { CountHandoff } from "./handoff.ts"
+import type { KeyOwners } from "./keyOwners.ts"
 import { type Answer, answerSize, type Check, maxBatch, maxHops } from "./messages.ts"
 import { answerReader, type NumberedCheck, packAnswers, packChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
+import { RecentAnswers } from "./recentAnswers.ts"
 
-interface Waiting extends NumberedCheck {
+interface WaitingCheck extends NumberedCheck {
   readonly complete: (answer: Answer) => void
 }
 
-type Batch = ReadonlyArray<Waiting>
+type Batch = ReadonlyArray<WaitingCheck>
 
 /**
  * Describes a batch of checks that have started together. The id stays the same when checks are forwarded, and `hops`
@@ -57,38 +59,6 @@ export const timeoutFractions = { call: 0.5, serving: 0.4, nestedCall: 0.25 }
 const concurrently = { concurrency: "unbounded", discard: true } as const
 
 /**
- * `RecentAnswers` keeps two generations of answers. When the current one holds this number of answers, it becomes the
- * previous one, and the older answers are forgotten.
- */
-const maxRecentAnswers = 16_384
-
-/**
- * Remembers the latest answers of this node to rate limit checks. A caller that times out sends its checks again
- * through another node, so a check can arrive twice. It then gets the remembered answer, and consumes tokens only once.
- */
-class RecentAnswers {
-  #current = new Map<string, Map<number, Answer>>()
-  #previous = new Map<string, Map<number, Answer>>()
-  #size = 0
-
-  /**
-   * Returns the answers for one batch of checks, by their index in the batch. `trip` is the id of the batch. The caller
-   * may add up to `count` answers to the map.
-   */
-  reserve(trip: string, count: number): Map<number, Answer> {
-    const answers = this.#current.get(trip) ?? this.#previous.get(trip) ?? new Map()
-    if (this.#size >= maxRecentAnswers) {
-      this.#previous = this.#current
-      this.#current = new Map()
-      this.#size = 0
-    }
-    this.#size += count
-    this.#current.set(trip, answers)
-    return answers
-  }
-}
-
-/**
  * Collects the checks of this node into batches, and passes each batch to `route`. When the scope closes, the checks
  * that still wait are answered from the counts of this node.
  */
@@ -96,10 +66,10 @@ const makeQueue = Effect.fnUntraced(
   function*(counts: Counts, route: (batch: Batch, trip: Trip) => Effect.Effect<void>, timeout: number) {
     const now = yield* monotonicTime
     const scope = yield* Effect.scope
-    const queue: Array<Waiting> = []
-    const unanswered = new Set<Waiting>()
+    const queue: Array<WaitingCheck> = []
+    const unanswered = new Set<WaitingCheck>()
     const origin = (yield* uniqueId).toString(36)
-    let trips = 0
+    let tripCount = 0
     let isClosed = false
     yield* Effect.addFinalizer(() =>
       Effect.sync(() => {
@@ -107,24 +77,30 @@ const makeQueue = Effect.fnUntraced(
         for (const { check, complete } of unanswered) complete(counts.consume(check, now()))
       })
     )
-    const flush = yield* makeWorker(Effect.suspend(() => {
-      const newTrip = () => ({ id: `${origin} ${trips++}`, hops: 0, deadline: now() + timeout })
+    const newTrip = (): Trip => {
+      const id = `${origin} ${tripCount}`
+      tripCount++
+      return { id, hops: 0, deadline: now() + timeout }
+    }
+    const scheduleFlush = yield* makeWorker(Effect.suspend(() => {
       const start = (batch: Batch) => Effect.forkIn(route(batch, newTrip()), scope, { startImmediately: true })
       return Effect.forEach(Arr.chunksOf(queue.splice(0), maxBatch), start)
     }))
 
     const enqueue = (check: Check) =>
       Effect.callback<Answer>((resume) => {
-        const waiting: Waiting = {
+        const waiting: WaitingCheck = {
+          // The position that the check will have in its batch.
           index: queue.length % maxBatch,
           check,
           complete: (answer) => {
-            if (unanswered.delete(waiting)) resume(Effect.succeed(answer))
+            const isFirstAnswer = unanswered.delete(waiting)
+            if (isFirstAnswer) resume(Effect.succeed(answer))
           }
         }
         unanswered.add(waiting)
         queue.push(waiting)
-        flush()
+        scheduleFlush()
       })
 
     return { enqueue, isClosed: () => isClosed }
@@ -143,7 +119,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     return hops < maxHops ? peers.owners().ownerOf(key) : peers.self
   }
 
-  const countHere = (batch: Batch, trip: Trip): void => {
+  const answerFromOwnCounts = (batch: Batch, trip: Trip): void => {
     const time = now()
     const answers = recent.reserve(trip.id, batch.length)
     for (const { check, complete, index } of batch) {
@@ -155,11 +131,11 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
 
   /** Answers checks on this node in place of their owners, and schedules sending the changed counts to the owners. */
   const answerForOwners = (batch: Batch, trip: Trip): void => {
-    countHere(batch, trip)
-    handoff.schedule()
+    answerFromOwnCounts(batch, trip)
+    handoff.scheduleSending()
   }
 
-  const readFrom = Effect.fnUntraced(function*(source: string, keys: ReadonlyArray<string>, trip: Trip) {
+  const mergeCountsOf = Effect.fnUntraced(function*(source: string, keys: ReadonlyArray<string>, trip: Trip) {
     const found = yield* peers.call(
       source,
       timeFor(timeoutFractions.nestedCall, trip),
@@ -173,16 +149,18 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
    * counts, so the function first reads and merges those. If the keys were assigned anew during that read, it routes
    * the checks again.
    */
-  const decide = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: ReturnType<Peers["owners"]>) {
+  const refreshAndAnswer = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: KeyOwners) {
     const sources = handoff.sources()
     if (sources.length > 0) {
       const keys = [...new Set(batch.map(({ check }) => check.key))]
-      yield* Effect.forEach(sources, (source) => readFrom(source, keys, trip), concurrently)
+      yield* Effect.forEach(sources, (source) => mergeCountsOf(source, keys, trip), concurrently)
     }
     if (owners !== peers.owners()) return yield* route(batch, trip)
-    return trip.hops === maxHops ? answerForOwners(batch, trip) : countHere(batch, trip)
+    // After the last hop, this node answers even for keys that it does not own.
+    return trip.hops === maxHops ? answerForOwners(batch, trip) : answerFromOwnCounts(batch, trip)
   })
 
+  /** Sends checks to a peer. If the call fails, that peer counts as unreachable, and the checks are routed again. */
   const forward = (owner: string, batch: Batch, trip: Trip) => {
     const checks = packChecks(batch)
     const millis = timeFor(trip.hops === 0 ? timeoutFractions.call : timeoutFractions.nestedCall, trip)
@@ -204,13 +182,14 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     return Effect.catch(Effect.map(call, accept), () => route(batch, trip))
   }
 
+  /** Answers or forwards each check of a batch. Ends when all checks have their answers. */
   const route = (batch: Batch, trip: Trip): Effect.Effect<void> =>
     Effect.suspend(() => {
       if (now() >= trip.deadline) return Effect.succeed(answerForOwners(batch, trip))
       const owners = peers.owners()
       return Effect.forEach(
         Object.entries(Arr.groupBy(batch, ({ check }) => nextHop(check, trip.hops))),
-        ([next, group]) => next === peers.self ? decide(group, trip, owners) : forward(next, group, trip),
+        ([next, group]) => next === peers.self ? refreshAndAnswer(group, trip, owners) : forward(next, group, trip),
         concurrently
       )
     })
@@ -221,14 +200,14 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     /** Answers a check of this node within the timeout. */
     check: (check: Check): Effect.Effect<Answer> =>
       Effect.suspend(() => {
-        const isOwn = nextHop(check, 0) === peers.self && handoff.sources().length === 0
-        return isOwn || queue.isClosed() ? Effect.succeed(counts.consume(check, now())) : queue.enqueue(check)
+        const hasLatestCount = nextHop(check, 0) === peers.self && handoff.sources().length === 0
+        return hasLatestCount || queue.isClosed() ? Effect.succeed(counts.consume(check, now())) : queue.enqueue(check)
       }),
 
     /** Answers the checks of a peer. */
     serve: Effect.fnUntraced(function*(id: string, checks: ReadonlyArray<NumberedCheck>, hops: number) {
       const answers: Array<Answer> = []
-      const batch = checks.map(({ check, index }, at): Waiting => ({
+      const batch = checks.map(({ check, index }, at): WaitingCheck => ({
         index,
         check,
         complete: (answer) => {

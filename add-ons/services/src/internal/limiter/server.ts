@@ -1,4 +1,9 @@
-/** Handles the RPCs from the rate limiters of other nodes. `messages.ts` describes the calls. */
+/**
+ * Handles the RPCs from the rate limiters of other nodes. `messages.ts` describes the calls.
+ *
+ * One node owns the key of each limit, and keeps its "count", such as "40 of 100 tokens are used". A "check" is one
+ * request to consume tokens. The "role" of a node says whether it is still joining, owns keys, or is leaving.
+ */
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
@@ -21,8 +26,8 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handoff, pee
   readonly router: Router
 }) {
   const now = yield* monotonicTime
-  const running = yield* FiberSet.make()
-  const track = Effect.withFiber((fiber) => FiberSet.add(running, fiber))
+  const runningChecks = yield* FiberSet.make()
+  const trackCheck = Effect.withFiber((fiber) => FiberSet.add(runningChecks, fiber))
 
   /** Records the role of the caller, and returns its name. */
   const recordRole = (role: Role, { headers }: { readonly headers: Headers.Headers }) => {
@@ -30,9 +35,10 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handoff, pee
     return Effect.as(peers.recordRole(name, role), name)
   }
 
+  /** Merges the counts of a peer, and passes on those that have another owner. Returns the role of this node. */
   const merge = (batch: ReadonlyArray<KeyedCount>, sender: string): Role => {
     for (const count of batch) counts.merge(count.key, count, sender, now())
-    if (batch.some(({ key }) => peers.owners().ownerOf(key) !== peers.self)) handoff.schedule()
+    if (batch.some(({ key }) => peers.owners().ownerOf(key) !== peers.self)) handoff.scheduleSending()
     return peers.role()
   }
 
@@ -40,13 +46,14 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handoff, pee
     greet: ({ role }, call) => Effect.asVoid(recordRole(role, call)),
     check: ({ checks, hops, role, trip }, call) =>
       recordRole(role, call).pipe(
-        Effect.andThen(track),
+        Effect.andThen(trackCheck),
         Effect.andThen(router.serve(trip, unpackChecks(checks.keys, checks.rows), hops))
       ),
     read: ({ keys, role }, call) => Effect.map(recordRole(role, call), () => counts.read(keys, now())),
     merge: ({ counts, role }, call) => Effect.map(recordRole(role, call), (sender) => merge(counts, sender)),
+    // The caller may have lost the counts that it once had, so forget what it knows before sending.
     handOver: ({ role }, call) =>
-      recordRole(role, call).pipe(Effect.map((name) => counts.forget(name)), Effect.andThen(handoff.push)),
+      recordRole(role, call).pipe(Effect.map((name) => counts.forget(name)), Effect.andThen(handoff.sendAllCounts)),
     adaptiveConsume: (options) => Effect.orDie(adaptive.adaptiveConsume(options)),
     adaptiveFeedback: (options) => Effect.orDie(adaptive.adaptiveFeedback(options))
   })
@@ -59,6 +66,6 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handoff, pee
      * Waits until all checks that peers have sent are answered. If the server closed before that, the callers would
      * repeat these checks elsewhere, and the tokens would be consumed twice.
      */
-    drain: FiberSet.awaitEmpty(running)
+    drain: FiberSet.awaitEmpty(runningChecks)
   }
 })
