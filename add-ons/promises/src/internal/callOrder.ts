@@ -13,6 +13,7 @@ export const allKeys = Symbol("all keys")
 
 type Key = string | typeof allKeys
 
+/** Keeps one promise for each key, which resolves when all added calls for that key have settled. */
 class PendingCalls {
   readonly #byKey = new Map<Key, Promise<void>>()
 
@@ -31,7 +32,9 @@ class PendingCalls {
 }
 
 export class CallOrder {
+  /** The writes that have not ended. Later reads wait for them. */
   readonly #writes = new PendingCalls()
+  /** The reads and writes that could not start at once. Later writes wait for them. */
   readonly #delayed = new PendingCalls()
 
   read<A>(key: Key, run: () => Promise<A>): Promise<A> {

@@ -31,6 +31,15 @@ const isFunctionOrSymbol = (value: unknown): value is unknown => isFunction(valu
 
 const maxDepth = 100
 
+/** Adds a type to the format. A value of this type is encoded as the simpler value that `simplify` returns. */
+interface Extension<Value, Simple> {
+  /** The number that identifies the extension in the encoded bytes. */
+  readonly type: number
+  readonly matches: (value: unknown) => value is Value
+  readonly simplify: (value: Value) => Simple
+  readonly restore: (simple: Simple) => unknown
+}
+
 const makeFormat = ({ isForSocketIo }: { readonly isForSocketIo: boolean }) => {
   const extensionCodec = new ExtensionCodec()
   // As in JSON, a field with the value `undefined` is left out.
@@ -50,12 +59,8 @@ const makeFormat = ({ isForSocketIo }: { readonly isForSocketIo: boolean }) => {
     }
   }
 
-  /** Adds a type to the format. A value of this type is encoded as the simpler value that `simplify` returns. */
   const extend = <Value, Simple>(
-    type: number,
-    matches: (value: unknown) => value is Value,
-    simplify: (value: Value) => Simple,
-    restore: (simple: Simple) => unknown
+    { matches, restore, simplify, type }: Extension<Value, Simple>
   ): void =>
     extensionCodec.register({
       type,
@@ -64,15 +69,40 @@ const makeFormat = ({ isForSocketIo }: { readonly isForSocketIo: boolean }) => {
     })
 
   if (!isForSocketIo) {
-    extend(0, (value) => value instanceof Map, (map) => [...map], (entries) => new Map(entries))
-    extend(1, (value) => value instanceof Set, (set) => [...set], (elements) => new Set(elements))
+    extend({
+      type: 0,
+      matches: (value) => value instanceof Map,
+      simplify: (map) => [...map],
+      restore: (entries) => new Map(entries)
+    })
+    extend({
+      type: 1,
+      matches: (value) => value instanceof Set,
+      simplify: (set) => [...set],
+      restore: (elements) => new Set(elements)
+    })
   }
-  extend(2, (value) => typeof value === "bigint", String, BigInt)
-  extend(3, (value) => value instanceof ArrayBuffer, (buffer) => new Uint8Array(buffer), (bytes) => bytes)
-  extend(4, hasToJson, (value) => value.toJSON(), (json) => json)
-  extend(5, hasProtoKey, (value) => Object.entries(value), (entries) => Object.fromEntries(entries))
+  extend({ type: 2, matches: (value) => typeof value === "bigint", simplify: String, restore: BigInt })
+  extend({
+    type: 3,
+    matches: (value) => value instanceof ArrayBuffer,
+    simplify: (buffer) => new Uint8Array(buffer),
+    restore: (bytes) => bytes
+  })
+  extend({ type: 4, matches: hasToJson, simplify: (value) => value.toJSON(), restore: (json) => json })
+  extend({
+    type: 5,
+    matches: hasProtoKey,
+    simplify: (value) => Object.entries(value),
+    restore: (entries) => Object.fromEntries(entries)
+  })
   // JSON drops a function or a symbol instead of refusing it, and the users of socket.io rely on that.
-  extend(6, isForSocketIo ? isFunctionOrSymbol : isFunction, () => null, () => undefined)
+  extend({
+    type: 6,
+    matches: isForSocketIo ? isFunctionOrSymbol : isFunction,
+    simplify: () => null,
+    restore: () => undefined
+  })
 
   const encode = (value: unknown): Uint8Array => {
     try {

@@ -4,7 +4,7 @@ import { GossipError } from "../GossipError.ts"
 import type { Wait } from "./bridge.ts"
 
 /** While the test waits, virtual time advances in steps of this many milliseconds. */
-const step = 10
+const stepMillis = 10
 
 interface WaitingCall {
   /**
@@ -48,6 +48,7 @@ export class TimeKeeper {
     }
   }
 
+  /** Advances the time until the promise has settled. Rejects with `NotSettled` after `atMost` milliseconds. */
   readonly wait: Wait = (name, promise) =>
     new Promise((resolve, reject) => {
       const call = { waited: 0, giveUp: () => reject(notSettled(`the call "${name}"`, this.#atMost)) }
@@ -56,12 +57,13 @@ export class TimeKeeper {
       if (!this.#isStepping) this.#stepWhileCallsWait().catch(reject)
     })
 
+  /** Advances the time until `condition` returns a truthy value. `name` describes the wait in the error message. */
   async until<A>(name: string, condition: () => A | PromiseLike<A>, atMost: number): Promise<NonNullable<A>> {
-    for (let waited = 0;; waited += step) {
+    for (let waited = 0;; waited += stepMillis) {
       const value = await condition()
       if (value) return value
       if (waited >= atMost) throw notSettled(name, atMost)
-      await this.control(() => this.#advance(step))
+      await this.control(() => this.#advance(stepMillis))
     }
   }
 
@@ -79,9 +81,9 @@ export class TimeKeeper {
   }
 
   async #step(): Promise<void> {
-    await this.#advance(step)
+    await this.#advance(stepMillis)
     for (const call of this.#calls) {
-      call.waited += step
+      call.waited += stepMillis
       if (call.waited < this.#atMost) continue
       this.#calls.delete(call)
       call.giveUp()

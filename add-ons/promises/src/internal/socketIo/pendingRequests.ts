@@ -7,11 +7,11 @@ import type { Answer } from "./messages.ts"
 
 /** The parts in which one kind of request differs from the others. */
 interface RequestHandlers {
-  /** Handles an answer. Returns true if its server has now answered completely. */
-  readonly onAnswer: (answer: Answer) => boolean
+  /** Handles an answer. Returns whether its server has now answered completely. */
+  readonly onAnswer: (answer: Answer) => "Complete" | "Incomplete"
   /** Is called once for each server, when it has answered completely or has gone. */
   readonly onServerDone?: (server: string) => void
-  /** Is called when no server is left to wait for, or with an error after the timeout. */
+  /** Is called with `null` when no server is left to wait for, or with an error after the timeout or `failAll`. */
   readonly onEnd?: (error: Error | null) => void
 }
 
@@ -31,7 +31,7 @@ interface Options {
   readonly defaultTimeout: () => number
   readonly otherServers: () => ReadonlyArray<string>
   /** Runs code that calls the application, and catches its exceptions. */
-  readonly callBack: (callback: () => void) => void
+  readonly callApplication: (callback: () => void) => void
 }
 
 export class PendingRequests {
@@ -69,7 +69,8 @@ export class PendingRequests {
     const id = answer.data.requestId
     const request = this.#requests.get(id)
     if (request === undefined || !request.waitingFor.has(answer.uid)) return
-    if (request.onAnswer(answer)) this.#stopWaitingFor(answer.uid, id, request)
+    const progress = request.onAnswer(answer)
+    if (progress === "Complete") this.#stopWaitingFor(answer.uid, id, request)
   }
 
   onServerGone(server: string): void {
@@ -81,8 +82,9 @@ export class PendingRequests {
   }
 
   #stopWaitingFor(server: string, id: string, request: PendingRequest): void {
-    if (!request.waitingFor.delete(server)) return
-    this.#options.callBack(() => request.onServerDone?.(server))
+    const wasWaiting = request.waitingFor.delete(server)
+    if (!wasWaiting) return
+    this.#options.callApplication(() => request.onServerDone?.(server))
     if (request.waitingFor.size === 0) this.#endRequest(id, null)
   }
 
@@ -91,6 +93,6 @@ export class PendingRequests {
     if (request === undefined) return
     this.#requests.delete(id)
     clearTimeout(request.timer)
-    this.#options.callBack(() => request.onEnd?.(error))
+    this.#options.callApplication(() => request.onEnd?.(error))
   }
 }
