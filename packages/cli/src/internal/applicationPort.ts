@@ -1,5 +1,5 @@
 /**
- * Finds the server of the application in a process of `dev`.
+ * Finds the server of the application in a process that the command `dev` has started.
  *
  * Each process gets its own port in the variable `PORT`. But a program can ignore that variable, and it can have several
  * servers, such as one for metrics. So `dev` uses the server on `PORT` if there is one, and otherwise the first server that
@@ -14,7 +14,7 @@ import { linkIn, serve, type Target, targetOf } from "./sharedPort.ts"
  * The range in which the search for free ports begins. It is below the ports that the system hands out by itself.
  * Otherwise a node or an outgoing connection could take a port before its server has started.
  */
-const firstPorts = { from: 10_100, to: 20_000 }
+const searchRange = { from: 10_100, to: 20_000 }
 
 /** A connection to this name tries both 127.0.0.1 and ::1, so a server may listen on either. */
 const localhost = "localhost"
@@ -35,9 +35,9 @@ const isListening = (port: number): Effect.Effect<boolean> =>
  */
 export const findFreePorts = (count: number) =>
   Effect.gen(function*() {
-    const first = yield* Random.nextIntBetween(firstPorts.from, firstPorts.to)
+    const first = yield* Random.nextIntBetween(searchRange.from, searchRange.to)
     for (let port = first; port < first + count; port++) {
-      // This fails if the port is taken.
+      // Listen on the port for a moment, with a proxy that has no targets. This fails if the port is taken.
       yield* Effect.scoped(serve(port, () => []))
     }
     return first
@@ -46,7 +46,7 @@ export const findFreePorts = (count: number) =>
 export class ApplicationPort {
   /** The value of `PORT`. */
   readonly assigned: number
-  /** The address of the server, as soon as one is known. */
+  /** The URL of the server, such as `http://localhost:3000`, as soon as one is known. */
   link: string | undefined
 
   constructor(assigned: number) {
@@ -63,7 +63,8 @@ export class ApplicationPort {
     return link !== undefined && targetOf(link)?.port === this.assigned
   }
 
-  #offer(link: string): void {
+  /** Keeps the first URL, unless a later one is the first that has the port of `PORT`. */
+  #adoptIfBetter(link: string): void {
     if (this.#isOnAssignedPort(this.link)) return
     if (this.link === undefined || this.#isOnAssignedPort(link)) this.link = link
   }
@@ -71,13 +72,14 @@ export class ApplicationPort {
   /** Looks for the address of a server in a line of the log. */
   readLine(line: string): void {
     const link = linkIn(line)
-    if (link !== undefined) this.#offer(link)
+    if (link !== undefined) this.#adoptIfBetter(link)
   }
 
   /** Looks for a server on `PORT` that has not logged its address. */
   readonly probe: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
     if (this.#isOnAssignedPort(this.link)) return
-    if (yield* isListening(this.assigned)) this.#offer(`http://${localhost}:${this.assigned}`)
+    const hasServer = yield* isListening(this.assigned)
+    if (hasServer) this.#adoptIfBetter(`http://${localhost}:${this.assigned}`)
   })
 
   /** Repeats `probe` until it is interrupted, because a server can start long after its node. */

@@ -23,9 +23,13 @@ const keyOfEvent = ({ kind, message, node }: Event): string => JSON.stringify([k
 /** Identifies an event across the status documents of one node. */
 const idOf = (event: Event): string => `${event.at} ${keyOfEvent(event)}`
 
+/** Returns the problems that are not among `others`. */
+const difference = (problems: ReadonlyMap<string, Problem>, others: ReadonlyMap<string, Problem>): Array<Problem> =>
+  [...problems].filter(([key]) => !others.has(key)).map(([, problem]) => problem)
+
 export class Changes {
   /** The events in the last status document of each node. A node that does not answer keeps its earlier entry. */
-  #known = new Map<string, ReadonlySet<string>>()
+  #knownEvents = new Map<string, ReadonlySet<string>>()
   #isFirstOverview = true
   #problems = new Map<string, Problem>()
   /** The events that were shown recently, with the nodes that have reported them. */
@@ -38,18 +42,18 @@ export class Changes {
     const before = this.#problems
     const after = new Map(overview.problems.map((problem) => [keyOfProblem(problem), problem]))
     this.#problems = after
-    const only = (_tag: "Problem" | "Solved", these: typeof after, others: typeof after): Array<Change> =>
-      [...these].flatMap(([key, problem]) => others.has(key) ? [] : [{ _tag, at: now, ...problem }])
+    const solved = difference(before, after).map((problem): Change => ({ _tag: "Solved", at: now, ...problem }))
+    const arisen = difference(after, before).map((problem): Change => ({ _tag: "Problem", at: now, ...problem }))
     const newEvents = this.#isFirstOverview ? [] : overview.reports.flatMap((report) => this.#newEventsOf(report))
     this.#isFirstOverview = false
     this.#rememberEvents(overview)
     const events = this.#dropDuplicates(newEvents.sort((a, b) => a.at - b.at), now)
-    return [...events, ...only("Solved", before, after), ...only("Problem", after, before)]
+    return [...events, ...solved, ...arisen]
   }
 
   /** Returns the events that the previous document of a node lacked, with their times on the clock of this process. */
   #newEventsOf({ document: { events, name, writtenAt }, receivedAt }: Overview.Report): Array<SeenEvent> {
-    const known = this.#known.get(name)
+    const known = this.#knownEvents.get(name)
     // From a node that has just appeared, show only the events about itself. Its other events say that it has learned
     // of the existing members, which is not new.
     const isNew = (event: Event) => known === undefined ? event.node === name : !known.has(idOf(event))
@@ -62,9 +66,9 @@ export class Changes {
   }
 
   #rememberEvents({ reports, silent }: Overview.Document): void {
-    const silentNames = new Set(silent.map(({ name }) => name))
-    this.#known = new Map([...this.#known].filter(([name]) => silentNames.has(name)))
-    for (const { document } of reports) this.#known.set(document.name, new Set(document.events.map(idOf)))
+    const notAnswering = new Set(silent.map(({ name }) => name))
+    this.#knownEvents = new Map([...this.#knownEvents].filter(([name]) => notAnswering.has(name)))
+    for (const { document } of reports) this.#knownEvents.set(document.name, new Set(document.events.map(idOf)))
   }
 
   /** Leaves out the events that another node has just reported. If one node repeats an event, it has happened again. */

@@ -46,7 +46,8 @@ export const run = (args: ReadonlyArray<string>): Effect.Effect<number, never, N
       onSuccess: () => 0,
       onFailure: (error) => {
         if (error._tag === "Failure") return exitCodes[error.reason]
-        return error._tag === "ShowHelp" && error.errors.length === 0 ? 0 : exitCodes.Usage
+        const hasAskedForHelp = error._tag === "ShowHelp" && error.errors.length === 0
+        return hasAskedForHelp ? 0 : exitCodes.Usage
       }
     }),
     Effect.provide([

@@ -8,6 +8,11 @@ export interface Child {
   readonly pid: number
 }
 
+interface ReadyChild extends Child {
+  /** The URL of the server of this process, if it has one. */
+  readonly url: string | undefined
+}
+
 export type Entry =
   | { readonly _tag: "Starting"; readonly program: string; readonly nodes: number; readonly dashboard: string }
   | { readonly _tag: "Line"; readonly name: string; readonly line: string }
@@ -17,11 +22,12 @@ export type Entry =
     /** The URL of the port that forwards to all processes. Absent if the program has no server. */
     readonly url?: string | undefined
     readonly dashboard: string
-    readonly nodes: ReadonlyArray<Child & { readonly url: string | undefined }>
+    readonly nodes: ReadonlyArray<ReadyChild>
   }
   /** `status` is an exit code, or the name of a signal. */
   | { readonly _tag: "Ended"; readonly name: string; readonly status: number | string }
   | { readonly _tag: "Stopping" }
+  /** `isOrderly` is false if the command has to kill some processes. */
   | { readonly _tag: "Stopped"; readonly isOrderly: boolean }
 
 /** Returns the `status` of an entry `Ended`, as the JSON output shows it. */
@@ -71,11 +77,16 @@ const showLine = (line: string, { paint }: Screen): string =>
     }
   )
 
+/** @param names the names of all processes, which decide the colour of each one and the width of the first column */
 export const show = (names: ReadonlyArray<string>): View<Entry> => (entry, screen) => {
   const { paint } = screen
   const colored = (name: string, text: string) => paint(colors[names.indexOf(name) % colors.length]!, text)
   const prefix = (name: string) => colored(name, `${padEnd(name, widest(names))} │`)
   const link = (url: string) => paint("underline", url)
+  const showProcess = ({ name, pid, url }: ReadyChild) => {
+    const address = url === undefined ? "" : `${link(url)}  `
+    return `    ${colored(name, padEnd(name, "Dashboard".length))}  ${address}${paint("dim", `pid ${pid}`)}`
+  }
   switch (entry._tag) {
     case "Starting":
       return [`Starting ${paint("bold", entry.program)} on ${count(entry.nodes, "node")}.`]
@@ -92,11 +103,7 @@ export const show = (names: ReadonlyArray<string>): View<Entry> => (entry, scree
           ? []
           : [`    ${paint("bold", "Open")}       ${link(entry.url)}  ${paint("dim", "all processes")}`],
         `    ${paint("bold", "Dashboard")}  ${link(entry.dashboard)}`,
-        ...entry.nodes.map(({ name, pid, url }) =>
-          `    ${colored(name, padEnd(name, 9))}  ${url === undefined ? "" : `${link(url)}  `}${
-            paint("dim", `pid ${pid}`)
-          }`
-        ),
+        ...entry.nodes.map(showProcess),
         ""
       ]
     case "Ended": {

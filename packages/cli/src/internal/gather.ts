@@ -15,10 +15,12 @@ import { isLive } from "./memberStatus.ts"
 import { decodeBody, fetchBody, type RequestError, send, toFailure } from "./request.ts"
 import { localNodes, type Source, type Target } from "./targets.ts"
 
+/** The status document of a target, with the times of the request and the answer. */
 export interface Answer extends Overview.Report {
   readonly target: Target
 }
 
+/** Maximum number of requests that run at the same time. */
 export const concurrency = 256
 
 /** Maximum number of relays. One is usually enough, but during a partition the command needs a relay on each side. */
@@ -72,8 +74,8 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
     else failures.push({ target, error: result.failure })
   }
   const silentTargets = yield* withoutStoppedNodes(failures)
-  // Report a target that has an address, because its error, such as a wrong token, is the one that the user must repair.
-  // A `Source` always has such a target.
+  // If no target has answered, fail with the error of a target that was really asked. Its error, such as a wrong token,
+  // is the one that the user must repair. A `Source` always has such a target.
   const attempted = failures.find(({ target }) => target._tag !== "Unresolved")
   if (answers.length === 0 && attempted !== undefined) return yield* toFailure(attempted.error)
   // Remove duplicates, because several URLs can lead to the same node.
@@ -85,7 +87,7 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
  * clocks is unknown: the relay wrote its own document at some time between this process's request and the arrival of
  * the answer. So `askedAt` becomes the earliest possible time, and `receivedAt` the latest.
  */
-const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report => ({
+const withLocalTimes = (relay: Answer, report: Overview.Report): Overview.Report => ({
   document: report.document,
   askedAt: report.askedAt - relay.document.writtenAt + relay.askedAt,
   receivedAt: report.receivedAt - relay.document.writtenAt + relay.receivedAt
@@ -148,25 +150,25 @@ export const gather = Effect.fnUntraced(function*(source: Source) {
   const { answers, silentTargets } = yield* askAll(source)
   const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)
   const silentMembers: Array<Overview.Silent> = []
-  const covered = new Set([
+  const askedNames = new Set([
     ...reports.map(({ document }) => document.name),
     ...silentTargets.map(({ target }) => target.name)
   ])
-  let relays = 0
+  let relayCount = 0
   for (const relay of answers) {
-    const missing = relay.document.members.filter(({ name, status }) => isLive(status) && !covered.has(name))
+    const missing = relay.document.members.filter(({ name, status }) => isLive(status) && !askedNames.has(name))
     if (missing.length === 0) continue
-    relays++
-    if (relays > maxRelays) break
+    relayCount++
+    if (relayCount > maxRelays) break
     const relayed = yield* askThroughRelay(relay, missing, source)
     for (const report of relayed.reports) {
-      if (covered.has(report.document.name)) continue
-      covered.add(report.document.name)
-      reports.push(throughRelay(relay, report))
+      if (askedNames.has(report.document.name)) continue
+      askedNames.add(report.document.name)
+      reports.push(withLocalTimes(relay, report))
     }
     for (const entry of relayed.silent) {
-      if (covered.has(entry.name)) continue
-      covered.add(entry.name)
+      if (askedNames.has(entry.name)) continue
+      askedNames.add(entry.name)
       silentMembers.push(entry)
     }
   }

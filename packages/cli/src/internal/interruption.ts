@@ -6,15 +6,15 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 
-let isAccepted = false
+let isInterruptionNormal = false
 
 /**
  * Declares that an interruption from now on ends the process with the exit code 0. This sets a global flag, because an
  * interrupted fiber cannot return a result.
  */
-export const accept: Effect.Effect<void> = Effect.sync(() => {
-  isAccepted = true
+export const treatAsNormalEnd: Effect.Effect<void> = Effect.sync(() => {
+  isInterruptionNormal = true
 })
 
 export const isNormalEnd = (exit: Exit.Exit<unknown, unknown>): boolean =>
-  isAccepted && Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause)
+  isInterruptionNormal && Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause)

@@ -7,7 +7,7 @@ import { styleText } from "node:util"
 export type Style = Parameters<typeof styleText>[0]
 
 export interface Screen {
-  /** The number of columns. A file or a pipe has no limit. */
+  /** The number of columns. It is `Infinity` for a file or a pipe. */
   readonly width: number
   readonly paint: (style: Style, text: string) => string
 }
@@ -27,8 +27,9 @@ export const widest = (texts: ReadonlyArray<string>): number =>
 export const shorten = (name: string, length = 48): string => {
   const characters = Array.from(name)
   if (characters.length <= length) return name
-  const half = Math.floor((length - 1) / 2)
-  return `${characters.slice(0, half).join("")}…${characters.slice(half + 1 - length).join("")}`
+  const headLength = Math.floor((length - 1) / 2)
+  const tailLength = length - 1 - headLength
+  return `${characters.slice(0, headLength).join("")}…${characters.slice(-tailLength).join("")}`
 }
 
 export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
@@ -77,12 +78,18 @@ export const table = (
   return all.map((row) => row.map((cell, column) => padEnd(cell, widths[column]!)).join("  ").trimEnd())
 }
 
-const units = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const
+const units = [
+  { unit: "d", size: 86_400_000 },
+  { unit: "h", size: 3_600_000 },
+  { unit: "min", size: 60_000 },
+  { unit: "s", size: 1000 }
+]
 
 /** Uses the largest unit that fits twice. For example, 90,000 gives `90 s`, and 120,000 gives `2 min`. */
 export const duration = (millis: number): string => {
-  const [unit, size] = units.find(([, size]) => millis >= 2 * size) ?? ["ms", 1]
-  return `${Number((millis / size).toFixed(millis < 10 ? 1 : 0))} ${unit}`
+  const { size, unit } = units.find(({ size }) => millis >= 2 * size) ?? { unit: "ms", size: 1 }
+  const decimals = millis < 10 ? 1 : 0
+  return `${Number((millis / size).toFixed(decimals))} ${unit}`
 }
 
 export const bytes = (size: number): string => {
@@ -91,5 +98,5 @@ export const bytes = (size: number): string => {
   return size < 999_950 ? `${(size / 1e3).toFixed(1)} kB` : `${(size / 1e6).toFixed(1)} MB`
 }
 
-/** The local time of day. */
+/** The local time of day, such as `14:05:00`. */
 export const clockTime = (at: number): string => new Date(at).toLocaleTimeString("en-GB").slice(0, 8)

@@ -18,15 +18,15 @@ const maxBufferedLines = 200
  * Matches the log lines about joins. Once the cluster is ready, these lines are dropped from the buffer, because the
  * message "The cluster is ready" already says that the nodes have joined.
  */
-const joined = / INFO \(#\d+\): (member \S+ at \S+ joined|joined the cluster through .*) \{ node: '/
+const joinLine = / INFO \(#\d+\): (member \S+ at \S+ joined|joined the cluster through .*) \{ node: '/
 
 /**
  * Matches a line that is hidden while the processes stop. A leaving node asks its seeds for a member that stays. If it
  * finds a new member there, it logs "joined the cluster", which would look like a new start.
  */
-const rejoined = / INFO \(#\d+\): joined the cluster through .* \{ node: '/
+const rejoinLine = / INFO \(#\d+\): joined the cluster through .* \{ node: '/
 
-const error = /^\[[\d:.]+\] (ERROR|FATAL) /
+const errorLine = /^\[[\d:.]+\] (ERROR|FATAL) /
 
 /**
  * Returns a function that prints entries, but buffers log lines at first. The buffering ends at the first line with an
@@ -35,13 +35,14 @@ const error = /^\[[\d:.]+\] (ERROR|FATAL) /
 export const make = Effect.fnUntraced(function*<R>(print: (entry: Entry) => Effect.Effect<void, never, R>) {
   const withLock = Semaphore.makeUnsafe(1).withPermit
   const buffered: Array<Entry & { readonly _tag: "Line" }> = []
-  let isBuffering = true
-  let isStopping = false
-  const canBuffer = (line: string) => isBuffering && buffered.length < maxBufferedLines && !error.test(line)
+  /** The phase only moves forward. `Stopping` prints like `Printing`, but hides the lines that match `rejoinLine`. */
+  let phase: "Buffering" | "Printing" | "Stopping" = "Buffering"
+  const canBuffer = (line: string) =>
+    phase === "Buffering" && buffered.length < maxBufferedLines && !errorLine.test(line)
   const flush = ({ dropJoins }: { readonly dropJoins: boolean }) => {
     const all = buffered.splice(0)
-    const lines = dropJoins ? all.filter(({ line }) => !joined.test(line)) : all
-    isBuffering = false
+    const lines = dropJoins ? all.filter(({ line }) => !joinLine.test(line)) : all
+    if (phase === "Buffering") phase = "Printing"
     return Effect.forEach(lines, print, { discard: true })
   }
   const firstLineArrived = Latch.makeUnsafe()
@@ -53,8 +54,8 @@ export const make = Effect.fnUntraced(function*<R>(print: (entry: Entry) => Effe
 
   return (entry: Entry) =>
     withLock(Effect.suspend(() => {
-      isStopping ||= entry._tag === "Stopping"
-      if (isStopping && entry._tag === "Line" && rejoined.test(entry.line)) return Effect.void
+      if (entry._tag === "Stopping") phase = "Stopping"
+      if (phase === "Stopping" && entry._tag === "Line" && rejoinLine.test(entry.line)) return Effect.void
       if (entry._tag === "Ready") return Effect.andThen(print(entry), flush({ dropJoins: true }))
       if (entry._tag !== "Line" || !canBuffer(entry.line)) {
         return Effect.andThen(flush({ dropJoins: false }), print(entry))

@@ -22,6 +22,7 @@ export const measure = Effect.fnUntraced(function*(source: Source, from?: string
     })
   }
   const timeout = source.timeout + canaryTimeout
-  const result = send(sender.target, { method: "POST", path: "/propagation", answer: Propagation, timeout })
-  return { from: sender.document.name, ...yield* Effect.mapError(result, toFailure) }
+  const request = send(sender.target, { method: "POST", path: "/propagation", answer: Propagation, timeout })
+  const result = yield* Effect.mapError(request, toFailure)
+  return { from: sender.document.name, ...result }
 })

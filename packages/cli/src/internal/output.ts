@@ -21,9 +21,11 @@ export const Json = GlobalFlag.Setting("json")({
 export type View<A> = (value: A, screen: Layout.Screen) => ReadonlyArray<string>
 
 const render = Effect.fnUntraced(function*<A>(value: A, view: View<A>) {
-  if (yield* Json) return Escape.json(value)
+  const isJson = yield* Json
+  if (isJson) return Escape.json(value)
   const width = process.stdout.columns || Infinity
-  return view(Escape.deep(value), Layout.screen(width, (yield* TerminalCapabilities).canColor)).join("\n")
+  const { canColor } = yield* TerminalCapabilities
+  return view(Escape.deep(value), Layout.screen(width, canColor)).join("\n")
 })
 
 export const print = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.log)

@@ -18,13 +18,12 @@ export const showProblem = ({ kind, message, nodes, remedy, severity }: Problem,
   ]
 }
 
-/** Warns that a result may be incomplete, if some nodes have not answered. */
+const showIncomplete: Output.View<Pick<Overview.Document, "silent">> = ({ silent }, screen) => {
+  const names = listNames(silent.map(({ name }) => name))
+  const text = `No answer from ${names}, so this may be incomplete. Run "effect-gossip doctor".`
+  return wrap(screen, screen.paint("yellow", "! "), text)
+}
+
+/** Warns that a result may be incomplete, if some nodes are "silent": they were asked, but have not answered. */
 export const warnIfIncomplete = ({ silent }: Overview.Document) =>
-  silent.length === 0 ? Effect.void : Output.note({ silent }, ({ silent }, screen) =>
-    wrap(
-      screen,
-      screen.paint("yellow", "! "),
-      `No answer from ${
-        listNames(silent.map(({ name }) => name))
-      }, so this may be incomplete. Run "effect-gossip doctor".`
-    ))
+  silent.length === 0 ? Effect.void : Output.note({ silent }, showIncomplete)

@@ -1,5 +1,5 @@
 /**
- * Sends one request to the routes of `GossipHttp`.
+ * Sends one request to the routes of `GossipHttp` at a "target", which is a node on this machine or behind a URL.
  *
  * The module uses Node's HTTP client instead of Effect's `HttpClient`, because a request must go to a Unix socket, or
  * to one chosen address of a DNS name.
@@ -12,18 +12,24 @@ import { isIP } from "node:net"
 import { Failure } from "./failure.ts"
 import type { Target } from "./targets.ts"
 
+const maxExplanationLength = 400
+
+const statusCodes = { ok: 200, firstRedirect: 300, unauthorized: 401, forbidden: 403, notImplemented: 501 }
+
 export class RequestError extends Schema.TaggedError<RequestError>()("RequestError", {
   /** The name of the target. */
   target: Schema.String,
   /** The cause of the failure, as a part of a sentence. For example: "the token is missing or wrong". */
   problem: Schema.String,
   isTimeout: Schema.optionalKey(Schema.Boolean),
+  /** The HTTP status. It is absent if no complete answer has arrived. */
   status: Schema.optionalKey(Schema.Int),
-  /** The first 400 characters of the response body, in which the node explains the error. */
+  /** The beginning of the response body, in which the node explains the error. */
   body: Schema.optionalKey(Schema.String)
 }) {}
 
 export interface Request<A> {
+  /** Default: GET. */
   readonly method?: "POST"
   readonly path: string
   readonly answer: Schema.Codec<A, unknown>
@@ -36,11 +42,13 @@ export interface Request<A> {
 const optionsOf = (target: Exclude<Target, { readonly _tag: "Unresolved" }>, path: string) => {
   if (target._tag === "Local") return { socketPath: target.socket, path }
   const { address, token, url } = target
+  const hasHostName = isIP(url.hostname.replace(/^\[|\]$/g, "")) === 0
   return {
     host: address,
     port: url.port,
     path: url.pathname.replace(/\/$/, "") + path,
-    ...isIP(url.hostname.replace(/^\[|\]$/g, "")) === 0 && { servername: url.hostname },
+    // The connection goes to an IP address, so TLS needs the host name separately.
+    ...hasHostName && { servername: url.hostname },
     headers: { host: url.host, ...token && { authorization: `Bearer ${Redacted.value(token).trim()}` } }
   }
 }
@@ -87,29 +95,32 @@ export const fetchBody = Effect.fnUntraced(function*(target: Target, request: Re
     duration: request.timeout,
     orElse: () => Effect.fail(new RequestError({ target: target.name, problem, isTimeout: true }))
   })
-  if (status < 300) return body
-  const explanation = body.slice(0, 400).trim()
+  if (status < statusCodes.firstRedirect) return body
+  const explanation = body.slice(0, maxExplanationLength).trim()
   return yield* new RequestError({
     target: target.name,
-    problem: status === 401 ? "the token is missing or wrong" : `it has answered with the HTTP status ${status}`,
+    problem: status === statusCodes.unauthorized
+      ? "the token is missing or wrong"
+      : `it has answered with the HTTP status ${status}`,
     status,
     body: explanation
   })
 })
 
+/** Decodes the JSON of an answer. An empty body counts as `null`. */
 export const decodeBody = <A>(target: Target, { answer }: Request<A>, body: string) =>
   Effect.mapError(
     Schema.decodeEffect(Schema.fromJsonString(answer))(body || "null"),
-    () => new RequestError({ target: target.name, problem: "its answer is invalid", status: 200 })
+    () => new RequestError({ target: target.name, problem: "its answer is invalid", status: statusCodes.ok })
   )
 
 export const send = <A>(target: Target, request: Request<A>): Effect.Effect<A, RequestError> =>
   Effect.flatMap(fetchBody(target, request), (body) => decodeBody(target, request, body))
 
 const remedyOf = ({ body, isTimeout, status }: RequestError): string => {
-  if (status === 401) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."
-  // With these two statuses, the node itself names the remedy.
-  if ((status === 403 || status === 501) && body) return body
+  if (status === statusCodes.unauthorized) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."
+  const bodyNamesRemedy = status === statusCodes.forbidden || status === statusCodes.notImplemented
+  if (bodyNamesRemedy && body) return body
   if (isTimeout) return "Check that the process runs, is not frozen, and can be reached. Or raise --timeout."
   if (status === undefined) {
     return "Check that the process runs, and read its log. If you pass --url, check the host and the port."

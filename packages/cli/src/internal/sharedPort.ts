@@ -67,14 +67,15 @@ const forward = (client: Net.Socket, [target, ...others]: ReadonlyArray<Target>)
  */
 export const serve = Effect.fnUntraced(function*(port: number, targets: () => ReadonlyArray<Target>) {
   const clients = new Set<Net.Socket>()
-  let turn = -1
+  let nextTurn = 0
 
   const listener = Net.createServer(socketOptions, (client) => {
     clients.add(client)
     client.on("error", () => client.destroy())
     client.once("close", () => clients.delete(client))
     const all = targets()
-    turn = (turn + 1) % Math.max(1, all.length)
+    const turn = nextTurn % Math.max(1, all.length)
+    nextTurn = turn + 1
     forward(client, [...all.slice(turn), ...all.slice(0, turn)])
   })
   listener.maxConnections = maxConnections

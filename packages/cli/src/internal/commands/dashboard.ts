@@ -9,7 +9,7 @@ import * as Targets from "../targets.ts"
 
 export const dashboard = Command.make(
   "dashboard",
-  { port: DashboardServer.portFlag("port"), ...Targets.flags(2) },
+  { port: DashboardServer.portFlag("port"), ...Targets.flags({ defaultTimeoutSeconds: 2 }) },
   Effect.fnUntraced(
     function*({ port, ...flags }) {
       const source = yield* Targets.source(flags)
@@ -17,7 +17,7 @@ export const dashboard = Command.make(
       // page.
       yield* askAll(source)
       const url = yield* DashboardServer.serve(source, port, { requiresToken: true })
-      yield* Interruption.accept
+      yield* Interruption.treatAsNormalEnd
       yield* Output.print({ url }, ({ url }, { paint }) => [
         `${paint("bold", "Dashboard")}  ${paint("underline", url)}  ${paint("dim", "Ctrl-C ends.")}`
       ])

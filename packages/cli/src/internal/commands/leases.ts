@@ -8,12 +8,23 @@ import * as Output from "../output.ts"
 import { warnIfIncomplete } from "../problems.ts"
 import * as Targets from "../targets.ts"
 
-const show: Output.View<ReadonlyArray<{ name: string; holder: string; token: number }>> = (leases, screen) =>
-  leases.length === 0 ? ["No node holds a lease."] : table(
-    screen,
-    ["LEASE", "HOLDER", "FENCING TOKEN"],
-    leases.map(({ holder, name, token }) => [screen.paint("bold", shorten(name, 64)), shorten(holder), String(token)])
-  )
+const maxNameLength = 64
+
+interface HeldLease {
+  readonly name: string
+  readonly holder: string
+  readonly token: number
+}
+
+const show: Output.View<ReadonlyArray<HeldLease>> = (leases, screen) => {
+  if (leases.length === 0) return ["No node holds a lease."]
+  const rows = leases.map(({ holder, name, token }) => [
+    screen.paint("bold", shorten(name, maxNameLength)),
+    shorten(holder),
+    String(token)
+  ])
+  return table(screen, ["LEASE", "HOLDER", "FENCING TOKEN"], rows)
+}
 
 export const leases = Command.make(
   "leases",

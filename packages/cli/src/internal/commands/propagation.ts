@@ -19,12 +19,12 @@ const show: Output.View<Propagation & { readonly from: string }> = (result, scre
     shorten(name),
     millis === undefined ? paint("red", "no confirmation") : paint("yellow", duration(millis))
   ])
-  return [
-    `${reached < members ? paint("red", "✗") : paint("green", "✓")} A message from ${paint("bold", shorten(from))} `
-    + `has reached ${reached} of ${count(members, "other member")}.`,
-    ...reached === 0 ? [] : [`  ${figure("p50", p50)}   ${figure("p99", p99)}`],
-    ...late.length === 0 ? [] : ["", ...table(screen, ["LATE", "TIME"], rows).map((line) => `  ${line}`)]
-  ]
+  const sign = reached < members ? paint("red", "✗") : paint("green", "✓")
+  const sender = paint("bold", shorten(from))
+  const lines = [`${sign} A message from ${sender} has reached ${reached} of ${count(members, "other member")}.`]
+  if (reached !== 0) lines.push(`  ${figure("p50", p50)}   ${figure("p99", p99)}`)
+  if (late.length > 0) lines.push("", ...table(screen, ["LATE", "TIME"], rows).map((line) => `  ${line}`))
+  return lines
 }
 
 const from = Flag.String("from").pipe(
