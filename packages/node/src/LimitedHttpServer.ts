@@ -69,7 +69,8 @@ export const make = (): Http.Server => {
       const response = responses.get(socket)
       return response !== undefined && response.req.complete && !response.writableEnded
     }
-    socket.once("close", limit.add(socket.remoteAddress ?? "", () => socket.destroy(), isBusy))
+    const removeFromLimit = limit.add(socket.remoteAddress ?? "", () => socket.destroy(), isBusy)
+    socket.once("close", removeFromLimit)
   })
   return server
 }

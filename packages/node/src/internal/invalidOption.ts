@@ -24,13 +24,16 @@ const causes: Record<string, ReadonlyArray<string>> = {
  * Fails with the error. If the faulty option came from an environment variable, the error names that variable.
  * `Variables.explain` does that for `InvalidOption`, and this function also does it for transport errors. For example,
  * `AddressInUse` can name `GOSSIP_PORT`.
+ *
+ * @param variableOf returns the name of the variable for an option, or `undefined` if the program has set the option
  */
 export const explain = Effect.fnUntraced(function*<E>(error: E, variableOf: (option: string) => string | undefined) {
   if (!(error instanceof TransportError)) return yield* Variables.explain(error, variableOf)
   const { reason }: TransportError = error
   for (const option of causes[reason._tag] ?? []) {
     const name = variableOf(option)
-    const value = name === undefined ? undefined : yield* Effect.orElseSucceed(Variables.text(name), () => undefined)
+    if (name === undefined) continue
+    const value = yield* Effect.orElseSucceed(Variables.text(name), () => undefined)
     if (value === undefined) continue
     const isAboutOtherHost = reason._tag === "UnknownHost" && !value.toLowerCase().includes(reason.host)
     if (isAboutOtherHost) continue

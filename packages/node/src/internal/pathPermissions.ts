@@ -10,6 +10,8 @@ export const sticky = 0o1000
 export const writableByAll = 0o002
 const writableByGroup = 0o020
 
+export const rootUserId = 0
+
 /**
  * Throws if a component of an absolute path is in a sticky directory such as `/tmp`, and belongs to another user than
  * this one or root.
@@ -19,7 +21,7 @@ export const checkPathOwners = (path: string): void => {
   if (parent === path) return
   const { uid } = Fs.lstatSync(path)
   const isShared = (Fs.statSync(parent).mode & sticky) !== 0
-  if (isShared && uid !== 0 && uid !== process.geteuid?.()) throw new Error(`${path} belongs to another user`)
+  if (isShared && uid !== rootUserId && uid !== process.geteuid?.()) throw new Error(`${path} belongs to another user`)
   checkPathOwners(parent)
 }
 
@@ -33,14 +35,15 @@ export const checkPathOwners = (path: string): void => {
  */
 export const checkNotWorldWritable = (folder: string): void => {
   const user = process.geteuid?.()
+  // Windows has no user ids.
   if (user === undefined) return
   if ((Fs.statSync(folder).mode & writableByAll) !== 0) {
     throw new Error(`all users can write to ${folder}. Check its files, and run \`chmod -R o-w\` on it`)
   }
   const entry = Fs.lstatSync(folder)
-  const isOfGroup = entry.isDirectory() && (entry.mode & writableByGroup) !== 0 &&
+  const isWritableByOwnGroup = entry.isDirectory() && (entry.mode & writableByGroup) !== 0 &&
     process.getgroups!().includes(entry.gid)
-  if (entry.uid === user || entry.uid === 0 || isOfGroup) return
+  if (entry.uid === user || entry.uid === rootUserId || isWritableByOwnGroup) return
   if ((Fs.statSync(Path.dirname(folder)).mode & writableByAll) !== 0) {
     throw new Error(`${folder} belongs to another user`)
   }

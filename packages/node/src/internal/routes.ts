@@ -11,11 +11,11 @@ import { BlockList, isIP, isIPv6 } from "node:net"
 import * as Os from "node:os"
 import * as RealTime from "./realTime.ts"
 
-/** Time that a name service or an extension has for its answer, in milliseconds. */
+/** Time limit of a query for addresses, such as a DNS lookup, in milliseconds. */
 const answerTimeout = 3000
 
 /** Runs a query for addresses. Returns an empty list if the query fails, or takes longer than `answerTimeout`. */
-export const orNone = <E>(question: Effect.Effect<ReadonlyArray<string>, E>): Effect.Effect<ReadonlyArray<string>> =>
+export const orEmpty = <E>(question: Effect.Effect<ReadonlyArray<string>, E>): Effect.Effect<ReadonlyArray<string>> =>
   Effect.raceFirst(Effect.orElseSucceed(question, () => []), Effect.as(RealTime.sleep(answerTimeout), []))
 
 /** Applies a test for IP addresses to a text. Ignores a zone such as `%eth0`. The result for a host name is false. */
@@ -79,7 +79,7 @@ export const lookup = Effect.fnUntraced(function*(host: string) {
     onSome: Layer.succeed(Dns)
   })
   const found = Effect.provide(Dns.use((dns) => dns.lookup(host)), layer)
-  return yield* orNone(Effect.map(found, (ips) => ips.map((ip) => NetAddress.formatIp(NetAddress.toCanonical(ip)))))
+  return yield* orEmpty(Effect.map(found, (ips) => ips.map((ip) => NetAddress.formatIp(NetAddress.toCanonical(ip)))))
 })
 
 /**
@@ -101,20 +101,18 @@ const nearestTo = Effect.fnUntraced(function*(target: string) {
 /** The port of the discard protocol. Any port would do, because nothing is sent. */
 const discardPort = 9
 
+/** Connects a UDP socket. This sends nothing, and only makes the kernel select a route and a source address. */
+const connect = (socket: Dgram.Socket, target: string) =>
+  new Promise<void>((resolve, reject) => {
+    socket.on("error", reject)
+    socket.bind({ port: 0, exclusive: true }, () => socket.once("connect", resolve).connect(discardPort, target))
+  })
+
 /** Returns the address from which this machine sends to `target`, or `undefined` if it has no route. */
 export const sourceFor = (target: string): Effect.Effect<string | undefined> =>
   Effect.acquireUseRelease(
     Effect.try(() => Dgram.createSocket(isIPv6(target) ? "udp6" : "udp4")),
-    // Connecting a UDP socket sends nothing. It only makes the kernel select a route and a source address.
-    (socket) =>
-      Effect.tryPromise(() =>
-        new Promise<void>((resolve, reject) =>
-          socket.on("error", reject).bind(
-            { port: 0, exclusive: true },
-            () => socket.once("connect", resolve).connect(discardPort, target)
-          )
-        ).then(() => socket.address().address)
-      ),
+    (socket) => Effect.tryPromise(() => connect(socket, target).then(() => socket.address().address)),
     (socket) => Effect.ignore(Effect.try(() => socket.close()))
   ).pipe(
     // Deno does not really connect the socket, and reports `0.0.0.0` or `::`. Guess the address in that case.

@@ -74,14 +74,17 @@ export const entries = (localDirectory: string | undefined): Array<Entry> =>
 const remove = ({ file, socket }: Entry) =>
   Effect.sync(() => [socket, file].forEach((path) => orUndefined(() => Fs.rmSync(path))))
 
-const isOtherProcess = (pid: number): boolean => pid !== process.pid && orUndefined(() => process.kill(pid, 0)) === true
+/** Whether another process runs with this id. The signal 0 only tests for the process, and does not affect it. */
+const isOtherRunningProcess = (pid: number): boolean =>
+  pid !== process.pid && orUndefined(() => process.kill(pid, 0)) === true
 
 /** Returns whether the node still runs. If not, removes its files. */
 export const keepIfRunning = Effect.fnUntraced(function*(entry: Entry) {
-  if (yield* mayBeListening({ path: entry.socket })) return true
+  const mayBeRunning = yield* mayBeListening({ path: entry.socket })
+  if (mayBeRunning) return true
   // On systems other than Linux, a refusal does not prove that the process has ended: a frozen process also refuses
   // connections once its queue of unaccepted connections is full. So check the process id too.
-  if (process.platform !== "linux" && isOtherProcess(entry.pid)) return true
+  if (process.platform !== "linux" && isOtherRunningProcess(entry.pid)) return true
   yield* remove(entry)
   return false
 })
@@ -89,7 +92,9 @@ export const keepIfRunning = Effect.fnUntraced(function*(entry: Entry) {
 /** Removes the files of killed processes, so that the folder does not grow if nobody lists it. */
 export const sweep = (localDirectory: string | undefined) =>
   Effect.suspend(() =>
-    Effect.forEach(entries(localDirectory).filter(({ pid }) => !isOtherProcess(pid)), keepIfRunning, { discard: true })
+    Effect.forEach(entries(localDirectory).filter(({ pid }) => !isOtherRunningProcess(pid)), keepIfRunning, {
+      discard: true
+    })
   )
 
 const unusable = toInvalidOption(

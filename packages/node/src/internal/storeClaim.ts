@@ -52,18 +52,20 @@ class Claims {
   takeFree(folder: string): ReadonlyArray<string> {
     Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
     // Let only one process claim at a time. Otherwise processes that start together would each get some of the free
-    // stores, and none would merge them all.
+    // stores, and none would merge them all. After the timeout, this process continues without that lock. This is
+    // safe, because each store has a lock of its own.
     const claimLock = this.#tryLock(Path.join(folder, "turn.lock"), claimLockTimeout)
     try {
-      for (const name of Fs.readdirSync(folder)) if (/^\d+$/.test(name)) this.#take(Path.join(folder, name))
-      for (let number = 0; this.#locks.size === 0; number++) this.#take(Path.join(folder, String(number)))
+      for (const name of Fs.readdirSync(folder)) if (/^\d+$/.test(name)) this.#lockIfFree(Path.join(folder, name))
+      // If no store is free, count up to the first number that can be locked, which creates a store.
+      for (let number = 0; this.#locks.size === 0; number++) this.#lockIfFree(Path.join(folder, String(number)))
     } finally {
       claimLock?.close()
     }
     return [...this.#locks.keys()].sort((a, b) => writtenAt(b) - writtenAt(a))
   }
 
-  #take(store: string): void {
+  #lockIfFree(store: string): void {
     const lock = this.#tryLock(`${store}.lock`)
     if (lock === undefined) return
     this.#locks.set(store, lock)
