@@ -321,6 +321,17 @@ describe("leases in a store", () => {
     assert.include(lines.join(), `the record "leases" is malformed`)
   })
 
+  it("grants nothing to a new process if the table is an empty text", () =>
+    simulate(function*(sim) {
+      const store = yield* sim.on("n0", Effect.service(LeaseStore.LeaseStore))
+      const { version } = Option.getOrThrow(yield* sim.on("n0", store.read("leases")))
+      yield* sim.on("n0", store.compareAndSet("leases", version, ""))
+      yield* sim.crash("n0")
+      yield* sim.start("n0")
+      yield* sim.advance("10 seconds")
+      assert.isEmpty(yield* sim.on("n0", acquire(["job"])))
+    }, { nodes: 1 }))
+
   it("ends a lease at once if the store is emptied, and continues with a higher token", () =>
     simulate(function*(sim) {
       const first = yield* sim.on("n0", token)
