@@ -55,8 +55,61 @@ type LastCheck =
   | { readonly _tag: "Succeeded"; readonly availableUntil: number }
   | { readonly _tag: "Failed" }
 
-const endGrants = (grants: Iterable<Grant>) => {
-  for (const grant of grants) grant.expiresAt = "Ended"
+/** The current grant of each shard. A grant stays here after it has expired or ended, until the shard is released. */
+class Grants {
+  readonly #byShard = new Map<string, Grant>()
+  readonly #now: () => number
+
+  constructor(now: () => number) {
+    this.#now = now
+  }
+
+  all(): ReadonlyArray<Grant> {
+    return [...this.#byShard.values()]
+  }
+
+  of(shards: ReadonlyArray<ShardId>): ReadonlyArray<Grant> {
+    return shards.flatMap((shard) => this.#byShard.get(String(shard)) ?? [])
+  }
+
+  /** Returns whether the runner may use the lock of the shard now. */
+  holds(shard: ShardId): boolean {
+    const grant = this.#byShard.get(String(shard))
+    return grant !== undefined && grant.expiresAt !== "Ended" && this.#now() < grant.expiresAt
+  }
+
+  /** Returns false if the shard has been released or granted again since this grant. */
+  isCurrent(grant: Grant): boolean {
+    return this.#byShard.get(String(grant.shard)) === grant
+  }
+
+  add(shard: ShardId, expiresAt: number): Grant {
+    const grant = { shard, expiresAt, isDelivered: false }
+    this.#byShard.set(String(shard), grant)
+    return grant
+  }
+
+  /** Extends those of the asked grants that the storage has confirmed before their expiry, and ends the others. */
+  extendOrEnd(asked: ReadonlyArray<Grant>, confirmed: ReadonlyArray<ShardId>, until: number): void {
+    const confirmedNames = new Set(confirmed.map(String))
+    for (const grant of asked) {
+      if (grant.expiresAt === "Ended") continue
+      const isKept = confirmedNames.has(String(grant.shard)) && this.#now() < grant.expiresAt
+      grant.expiresAt = isKept ? Math.max(grant.expiresAt, until) : "Ended"
+    }
+  }
+
+  end(grants: ReadonlyArray<Grant>): void {
+    for (const grant of grants) grant.expiresAt = "Ended"
+  }
+
+  delete(shard: ShardId): void {
+    this.#byShard.delete(String(shard))
+  }
+
+  clear(): void {
+    this.#byShard.clear()
+  }
 }
 
 export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"], times: Times) {
@@ -65,7 +118,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   const { expiration, interval } = lockTimes(yield* ShardingConfig)
   const now = () => monotonicMillis(clock)
 
-  const grants = new Map<string, Grant>()
+  const grants = new Grants(now)
+  const holds = (shard: ShardId) => grants.holds(shard)
   const acquiring = yield* Semaphore.make(1)
   /**
    * The address of this runner. The variable keeps its value after `unregister`, because stopping entities still need
@@ -76,13 +130,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   const isAvailable = () =>
     lastCheck._tag === "None" || (lastCheck._tag === "Succeeded" && now() < lastCheck.availableUntil)
 
-  const holds = (shard: ShardId) => {
-    const grant = grants.get(String(shard))
-    return grant !== undefined && grant.expiresAt !== "Ended" && now() < grant.expiresAt
-  }
-  const grantsOf = (shards: ReadonlyArray<ShardId>) => shards.flatMap((shard) => grants.get(String(shard)) ?? [])
-
-  /** Extends the grants that the storage confirms, and ends the others. */
+  /** Asks the storage whether the runner still has these locks. If the storage fails, all of them count as lost. */
   const check = Effect.fnUntraced(function*(address: RunnerAddress, asked: ReadonlyArray<Grant>) {
     const until = now() + times.lockTimeout
     const confirmed = yield* storage.refresh(address, asked.map(({ shard }) => shard)).pipe(
@@ -91,17 +139,12 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       Effect.onError(() =>
         Effect.sync(() => {
           lastCheck = { _tag: "Failed" }
-          endGrants(asked)
+          grants.end(asked)
         })
       )
     )
     lastCheck = { _tag: "Succeeded", availableUntil: until }
-    const kept = new Set(confirmed.map(String))
-    for (const grant of asked) {
-      if (grant.expiresAt === "Ended") continue
-      const isKept = kept.has(String(grant.shard)) && now() < grant.expiresAt
-      grant.expiresAt = isKept ? Math.max(grant.expiresAt, until) : "Ended"
-    }
+    grants.extendOrEnd(asked, confirmed, until)
   })
 
   /**
@@ -111,7 +154,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
    */
   const grantsToCheck = () => {
     const hasCheckFailed = lastCheck._tag === "Failed"
-    return [...grants.values()].filter(({ shard }) => !hasCheckFailed || holds(shard))
+    return grants.all().filter(({ shard }) => !hasCheckFailed || holds(shard))
   }
 
   const checks = yield* poll(
@@ -127,15 +170,14 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
 
   const release = (address: RunnerAddress, shard: ShardId) =>
     Effect.suspend(() => {
-      grants.delete(String(shard))
+      grants.delete(shard)
       return runDetached(storage.release(address, shard))
     })
 
   /** After `deliveryTimeout`, releases those of the grants that no call of `acquire` has returned. */
   const releaseUndelivered = Effect.fnUntraced(function*(address: RunnerAddress, granted: ReadonlyArray<Grant>) {
     for (const grant of granted) {
-      const isCurrent = grants.get(String(grant.shard)) === grant
-      if (grant.isDelivered || !isCurrent) continue
+      if (grant.isDelivered || !grants.isCurrent(grant)) continue
       yield* Effect.ignore(release(address, grant.shard))
     }
   }, (effect) => Effect.delay(acquiring.withPermit(effect), deliveryTimeout))
@@ -143,11 +185,11 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   const request = Effect.fnUntraced(function*(address: RunnerAddress, shards: ReadonlyArray<ShardId>) {
     // If an earlier `acquire` has timed out and its grants have arrived since, send no request, so that this `acquire`
     // returns those grants immediately. A new request could time out again, and leave them undelivered.
-    const hasUndeliveredGrant = grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))
+    const hasUndeliveredGrant = grants.of(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))
     if (hasUndeliveredGrant) return
     const expiresAt = now() + times.lockTimeout
-    const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
-    for (const grant of granted) grants.set(String(grant.shard), grant)
+    const locked = yield* storage.acquire(address, shards)
+    const granted = locked.map((shard) => grants.add(shard, expiresAt))
     if (granted.length > 0) yield* Effect.forkIn(releaseUndelivered(address, granted), scope)
   })
 
@@ -169,7 +211,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
         Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
       )
       const acquired = asked.filter(holds)
-      for (const grant of grantsOf(acquired)) grant.isDelivered = true
+      for (const grant of grants.of(acquired)) grant.isDelivered = true
       return acquired
     }),
     refresh: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
@@ -178,17 +220,17 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       // stores a reply. Wait only briefly for the answer, and then decide by the clock, because Effect Cluster drops
       // the reply if this call times out.
       if (asked.length === 1 && holds(asked[0]!)) {
-        const answer = yield* Effect.forkIn(check(address, grantsOf(asked)), scope)
+        const answer = yield* Effect.forkIn(check(address, grants.of(asked)), scope)
         yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
       }
-      const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
+      const hasLostOne = grants.of(asked).some(({ shard }) => !holds(shard))
       // A refresh without shards only asks whether the storage works.
       const isConfirmed = asked.length === 0 ? isAvailable() : !hasLostOne
       if (isConfirmed) return asked.filter(holds)
       // Give up all locks and fail, because Effect Cluster then stops all entities immediately. Omitting a lost shard
       // from the result would not be safe: Effect Cluster would let its entities finish their calls for up to
       // `entityTerminationTimeout` (15 s by default).
-      endGrants(grants.values())
+      grants.end(grants.all())
       return yield* lockError(
         `the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`
       )
