@@ -102,8 +102,8 @@ const encode = (keys: Keys) =>
 const normalize = (key: unknown) => typeof key === "bigint" || typeof key === "number" ? String(key) : key
 
 /**
- * Splits a group of keys into individual keys. For example, `{ users: [1, 2] }` gives the three keys `["users"]`, `{
- * users: ["1"] }` and `{ users: ["2"] }`.
+ * Splits a group of keys into individual keys. For example, `{ users: [1, 2] }` gives the three keys `["users"]`,
+ * `{ users: ["1"] }` and `{ users: ["2"] }`.
  */
 const split = (keys: Keys): ReadonlyArray<Keys> =>
   Schema.is(Ids)(keys)

@@ -1,7 +1,7 @@
 /**
  * Tells the caller of `Lease.cron` that its job was accepted.
  *
- * `Lease.cron` fails if the lease store has no room for the job, and otherwise runs without end. So its result never
+ * `Lease.cron` never succeeds, and can fail because the lease store has no room for the job. So its result never
  * shows that the job was accepted. The API with promises (`add-ons/promises`) waits for this callback instead.
  */
 import * as Context from "effect/Context"

@@ -66,10 +66,10 @@ const maxBlockedKeys = 10_000
 /** How often open jobs are checked for their timeouts, in milliseconds. */
 const checkInterval = 100
 
-/** The shortest timeout of an attempt in the lane `main`, in milliseconds. */
+/** An attempt in the lane `main` gets at least this many milliseconds, unless all its jobs have earlier deadlines. */
 const mainTimeout = 2000
 
-/** The shortest timeout of an attempt in the lane `retries`, in milliseconds. */
+/** Like `mainTimeout`, but for the lane `retries`. */
 const retryTimeout = 500
 
 /** The longest timeout of any attempt, in milliseconds. */

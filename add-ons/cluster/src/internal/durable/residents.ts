@@ -28,6 +28,13 @@ interface Resident {
   >
 }
 
+/**
+ * An entity that has a holder. It starts without `loading` and without `resident`, and then changes in these ways:
+ *
+ * - A user that finds no resident with a claim starts a load, which sets `loading`.
+ * - The end of the load clears `loading`. A success also sets `resident`. After a failure, the next user loads again.
+ * - `unload` clears `resident`.
+ */
 interface Entry<A> {
   holders: number
   users: number
@@ -56,31 +63,35 @@ interface Loader<A, R> {
 
 export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
   const entries = new Map<string, Entry<A>>()
-  const loaded = new Set<Entry<A>>()
-  /** The loaded entities without a user, in the order of their last use. */
+  /**
+   * The entries that count against the limit. An entry counts from its first user until `unload`, so it also counts
+   * while it loads, and after its load has failed.
+   */
+  const counted = new Set<Entry<A>>()
+  /** The counted entries that have neither a user nor a running load, in the order of their last use. */
   const idle = new Set<Entry<A>>()
 
   const unload = (entry: Entry<A>) => {
-    loaded.delete(entry)
+    counted.delete(entry)
     idle.delete(entry)
     entry.resident?.activation.giveUpClaim()
     entry.resident = undefined
   }
 
   /**
-   * Updates `loaded` and `idle`, and unloads idle entities above the limit. Call it after each change of an entry. An
+   * Updates `counted` and `idle`, and unloads idle entities above the limit. Call it after each change of an entry. An
    * entity that is in use is never unloaded, so the limit makes no call fail.
    */
   const update = (entry: Entry<A>) => {
     if (entry.holders === 0) return
     idle.delete(entry)
-    loaded.add(entry)
+    counted.add(entry)
     if (entry.users === 0 && entry.loading === undefined) idle.add(entry)
-    if (loaded.size <= limit) return
+    if (counted.size <= limit) return
     onReached()
     for (const oldest of idle) {
       unload(oldest)
-      if (loaded.size <= limit) break
+      if (counted.size <= limit) break
     }
   }
 
@@ -145,5 +156,5 @@ export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
     }
   }
 
-  return { hold, size: () => loaded.size }
+  return { hold, size: () => counted.size }
 }

@@ -4,7 +4,7 @@
  *
  * A user handler needs two rights. The **lock** of the shard lets this runner run the entity. The **claim**, which the
  * runner gets when it loads the entity, lets it write the entity's row (see `activation.ts`). A call also waits for
- * the entity's **mutex**, so that the handlers run one at a time.
+ * the entity's **mutex**, so that the handlers run one at a time. Only a handler with `Rpc.fork` skips the mutex.
  */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import type { Clock } from "effect/Clock"

@@ -27,7 +27,7 @@ export interface CallingTimer {
 }
 
 export interface Origin {
-  /** Present in the handler of a call or a timer. */
+  /** Present in the handler of a timer, and in that of a call without `Rpc.fork`. */
   readonly run?: Run
   /** Present in the handler of a timer. */
   readonly timer?: CallingTimer

@@ -57,7 +57,7 @@ export const leaseCases: Record<
     const waiter = yield* Effect.forkChild(hold(b))
     yield* Effect.sleep(1.2 * a.lease.duration)
     assert.deepStrictEqual([a.lease.holds("job"), b.lease.holds("job")], [true, false])
-    yield* a.cutOff
+    yield* a.mute
     assert.isAbove((yield* Fiber.join(waiter)).token, first.token)
     assert.isFalse(a.lease.holds("job"))
     assert.strictEqual((yield* first.loss).reason._tag, "LeaseLost")

@@ -21,8 +21,8 @@ export interface LeaseNode {
   readonly lease: Lease.Lease["Service"]
   readonly scope: Scope.Scope
   readonly stop: Effect.Effect<void>
-  /** Isolates the node: its datagrams and connections carry no more data, and its writes to the store block. */
-  readonly cutOff: Effect.Effect<unknown>
+  /** Blocks all messages from the node, and its writes to the store. It still receives messages, and reads the store. */
+  readonly mute: Effect.Effect<unknown>
 }
 
 const names = ["n1", "n2", "n3"] as const
@@ -48,7 +48,7 @@ const gatedTransport = (inner: Transport["Service"], link: Latch.Latch): Transpo
     inner.accept((from, connection) => handler(from, gatedConnection(connection, link)), isReady)
 })
 
-/** Wraps the store and the transport of a node, so that closing the latch `link` isolates the node. */
+/** Wraps the store and the transport of a node, so that closing the latch `link` mutes the node. */
 const layerGated = (store: LeaseStore["Service"], link: Latch.Latch) =>
   Layer.merge(
     Layer.succeed(LeaseStore, {
@@ -75,8 +75,9 @@ export const start = Effect.fnUntraced(function*(index: 0 | 1 | 2, store: LeaseS
     Layer.fresh,
     Layer.buildWithScope(scope)
   )
+  // Open the link before the node stops, so that its last writes to the store do not block.
   yield* Scope.addFinalizer(scope, link.open)
   yield* eventually(Context.get(context, Readiness).isReady, (isReady) => isReady)
   const lease = Context.get(context, Lease.Lease)
-  return { name, lease, scope, stop: Scope.close(scope, Exit.void), cutOff: link.close } satisfies LeaseNode
+  return { name, lease, scope, stop: Scope.close(scope, Exit.void), mute: link.close } satisfies LeaseNode
 })
