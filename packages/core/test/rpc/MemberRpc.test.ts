@@ -512,3 +512,22 @@ describe("calls during random faults", () => {
     assert(found._tag === "Passed", Simulation.format(found))
   })
 })
+
+it("a simulation with calls repeats exactly, even after other calls in the same process", () => {
+  const Ids = RpcGroup.make(Rpc.make("GetId", { success: Schema.String }))
+  const handlers = Ids.toLayer({ GetId: (_, { requestId }) => Effect.succeed(String(requestId)) })
+  const callTwice = Effect.flatMap(MemberRpc.client(Ids), ({ to }) => Effect.replicateEffect(to("n1").GetId(), 2))
+  const run = () =>
+    Simulation.runSync(
+      { nodes: 2, seed: 1, layer: Layer.provide(MemberRpc.layerServer(Ids), handlers) },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.until(sim.isAgreed, { atMost: "9 seconds" })
+          const ids = yield* sim.on("n0", Effect.scoped(callTwice))
+          return { ids, hash: sim.traceHash() }
+        })
+    )
+  const first = run()
+  assert.notStrictEqual(first.ids[0], first.ids[1])
+  assert.deepStrictEqual(run(), first)
+})
