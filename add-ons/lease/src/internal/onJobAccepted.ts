@@ -1,8 +1,9 @@
 /**
  * Tells the caller of `Lease.cron` that its job was accepted.
  *
- * `Lease.cron` never succeeds, and can fail because the lease store has no room for the job. So its result never
- * shows that the job was accepted. The API with promises (`add-ons/promises`) waits for this callback instead.
+ * `Lease.cron` runs until it is interrupted or fails, for example because the lease store has no room for the job. So
+ * its result never shows that the job was accepted. The API with promises (`add-ons/promises`) waits for this callback
+ * instead.
  */
 import * as Context from "effect/Context"
 import { constVoid } from "effect/Function"

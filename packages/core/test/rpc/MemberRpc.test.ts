@@ -513,7 +513,7 @@ describe("calls during random faults", () => {
   })
 })
 
-it("a simulation with calls repeats exactly, even after other calls in the same process", () => {
+it("a simulation with answered calls repeats exactly, even after other calls in the same process", () => {
   const Ids = RpcGroup.make(Rpc.make("GetId", { success: Schema.String }))
   const handlers = Ids.toLayer({ GetId: (_, { requestId }) => Effect.succeed(String(requestId)) })
   const callTwice = Effect.flatMap(MemberRpc.client(Ids), ({ to }) => Effect.replicateEffect(to("n1").GetId(), 2))

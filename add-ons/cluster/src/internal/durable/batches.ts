@@ -66,7 +66,10 @@ const maxBlockedKeys = 10_000
 /** How often open jobs are checked for their timeouts, in milliseconds. */
 const checkInterval = 100
 
-/** An attempt in the lane `main` gets at least this many milliseconds, unless all its jobs have earlier deadlines. */
+/**
+ * The shortest timeout of an attempt in the lane `main`, in milliseconds. An attempt ends earlier if the jobs of all
+ * lanes have passed their deadlines.
+ */
 const mainTimeout = 2000
 
 /** Like `mainTimeout`, but for the lane `retries`. */

@@ -52,7 +52,7 @@ export const leaseCases: Record<
     assert.isAbove((yield* hold(b)).token, first.token)
   },
 
-  *"extends a lease until its node is cut off, and ends it before the next holder starts"(a, b) {
+  *"extends a lease until its node can no longer write, and ends it before the next holder starts"(a, b) {
     const first = yield* hold(a)
     const waiter = yield* Effect.forkChild(hold(b))
     yield* Effect.sleep(1.2 * a.lease.duration)
