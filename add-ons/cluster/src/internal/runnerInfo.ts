@@ -15,7 +15,7 @@ export class RunnerInfo extends Metadata.Service<RunnerInfo>()("@effect-gossip/c
     port: Schema.Int,
     /** The groups of shards that the runner hosts. A member without groups is no runner. */
     groups: Schema.Array(Schema.String),
-    /** A runner with twice the weight gets about twice as many shards. */
+    /** The relative share of the shards. Two runners with the weights 2 and 1 get about 200 and 100 of 300 shards. */
     weight: Schema.Finite,
     /** The option `shardsPerGroup`. It is present as long as the member may run entities. */
     shards: Schema.optionalKey(Schema.Int),

@@ -106,7 +106,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
 
   /**
    * How long the store keeps the records of calls, and an empty row. A caller may send a repeat for `callRetention`, and
-   * the network may delay that repeat for as long again.
+   * the network may delay that repeat by another `callRetention`.
    */
   const recordLifetime = 2 * callRetention
   const askedAt = monotonicMillis(clock)
