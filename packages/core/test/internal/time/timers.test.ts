@@ -30,6 +30,8 @@ describe("Timers", () => {
           case "Take": {
             const due = model[0] !== undefined && model[0].at <= operation.now ? model.shift() : undefined
             assert.strictEqual(timers.take(operation.now), due?.value)
+            // A late cancel must not remove another timer.
+            due?.timer.cancel()
             break
           }
           case "Cancel": {
@@ -43,6 +45,7 @@ describe("Timers", () => {
             }
         }
         assert.strictEqual(timers.next, model[0]?.at ?? Infinity)
+        assert.strictEqual(timers.size, model.length)
       }
       for (const { value } of model) assert.strictEqual(timers.take(20), value)
       assert.isUndefined(timers.take(Infinity))
