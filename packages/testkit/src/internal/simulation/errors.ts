@@ -164,6 +164,25 @@ export class Violated extends printableError(
 }
 
 /**
+ * The check of an invariant could not see the nodes, so a violation would have gone unnoticed. `at` is the time since
+ * the start of the simulation, in milliseconds.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class NotChecked extends printableError(
+  Schema.TaggedError<NotChecked>()("NotChecked", {
+    invariant: Schema.String,
+    problem: Schema.String,
+    at: Schema.Finite
+  })
+) {
+  override get message() {
+    return `the check of the invariant "${this.invariant}" is at fault, not the application: ${this.problem}`
+  }
+}
+
+/**
  * Code in a node has had a defect, such as an exception or a failed assertion. In production, the node would log the
  * defect and continue. `cause` is the original error.
  *
@@ -205,6 +224,7 @@ export const SimulationErrorReason = Schema.Union([
   InvalidFault,
   InvalidReplay,
   Violated,
+  NotChecked,
   Defect
 ])
 

@@ -80,7 +80,7 @@ describe("runs", () => {
     )
     assert.match(
       messageOf(Simulation.runSyncExit({ nodes: 1, invariants: [waiting] }, (sim) => sim.advance("5 seconds"))),
-      /invariant "waits" is violated after 6 s: its check has not finished after 5900 ms/
+      /the check of the invariant "waits" is at fault, not the application: it has waited for 5 s/
     )
   })
 
