@@ -32,10 +32,15 @@ const run = (name?: string, replay?: string) => runFile("failing.test.ts", name,
 
 describe("the report of a failed simulation", () => {
   // run all failing tests in one process, which is faster
-  const { failures: [assertion, testClock, search, inSuite], output } = run()
+  const { failures: [assertion, testClock, search, inSuite, withSameTitle], output } = run()
 
   it("a skipped simulation does not run", () => {
-    assert.match(output, /Tests +4 failed \| 1 skipped/)
+    assert.match(output, /Tests +5 failed \| 1 skipped/)
+  })
+
+  it("two tests with the same title each have their own picture", () => {
+    assert.include(inSuite!.svg, "the cart is lost")
+    assert.include(withSameTitle!.svg, "the stock is lost")
   })
 
   it("the report contains the error, the seed, the faults, a replay command and a timeline", () => {
@@ -82,7 +87,7 @@ describe("the report of a failed simulation", () => {
       env: { BIN: join(root, "node_modules/.bin"), FIXTURES: join(import.meta.dirname, "fixtures") }
     })
     assert.include(output, "the cart is lost")
-    assert.match(output, /Tests +1 failed \| 4 skipped/)
+    assert.match(output, /Tests +1 failed \| 5 skipped/)
   })
 
   it("the report explains what is wrong with an invalid replay token", () => {

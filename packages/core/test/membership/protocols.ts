@@ -5,7 +5,7 @@
 import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import * as Heartbeat from "@effect-gossip/core/Heartbeat"
 import * as Swim from "@effect-gossip/core/Swim"
-import type * as Fault from "@effect-gossip/testkit/Fault"
+import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Duration from "effect/Duration"
@@ -106,6 +106,8 @@ export const searchOf = (
   faults: Fault.Bounds
 ): Omit<Simulation.ExploreOptions, "seeds"> => {
   const { options, searched: { membership, within } } = protocols[name]!(nodes)
+  // Corruption is no default, but it tests the decoders of the protocol.
+  const bounds: Fault.Bounds = { kinds: [...Fault.kinds, "MissingLink", "Corruption"], ...faults }
   return {
     nodes,
     // nodes that are new or have a new address find the others through this host name
@@ -113,7 +115,7 @@ export const searchOf = (
     gossip: { seeds: ["gossip.local"] },
     parts: membership,
     title: `${nodes} nodes with ${name}`,
-    faults: options.minorityDeclaresDeath === false ? { ...faults, stayDown: false } : faults,
+    faults: options.minorityDeclaresDeath === false ? { ...bounds, stayDown: false } : bounds,
     invariants: [...Invariant.membership({ within }), DetectorInvariants.bystanders({ within })],
     // check less often in a large cluster, because a check compares every pair of nodes
     checkEvery: Math.max(200, 10 * nodes)

@@ -3,7 +3,6 @@ import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { replicaSearch } from "./search.ts"
@@ -59,16 +58,12 @@ describe("maps agree on the latest writes", { timeout: 3_600_000 }, () => {
     const found = Simulation.explore({
       nodes,
       layer: Numbers.layer,
-      faults: Arbitrary.map(
-        Fault.arbitraryUnsafe(nodes, {
-          kinds: ["Partition", "OneWayPartition", "Link", "Pause", "ResetConnections"],
-          from: "5 seconds",
-          within: "30 seconds",
-          longest: "20 seconds"
-        }),
-        // leave out corruption, because a flipped bit can turn an entry into another valid entry
-        (faults) => faults.filter((fault) => fault._tag !== "Link" || fault.link.corruption === undefined)
-      ),
+      faults: Fault.arbitraryUnsafe(nodes, {
+        kinds: ["Partition", "OneWayPartition", "Link", "Pause", "ResetConnections"],
+        from: "5 seconds",
+        within: "30 seconds",
+        longest: "20 seconds"
+      }),
       seeds: 1000,
       maxShrinks: 50,
       program

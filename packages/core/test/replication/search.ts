@@ -8,12 +8,10 @@ import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
-import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import { withoutCorruption } from "../support/withoutCorruption.ts"
 
 class Notes extends ReplicatedMap.Service<Notes>()("test/Notes", { key: Schema.Int, value: Schema.Int }) {}
 
@@ -110,15 +108,12 @@ export const replicaSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpti
   parts: Swim.layer({ reconnectInterval: "5 seconds" }),
   layer: Notes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore())),
   title: "a replicated map",
-  faults: Arbitrary.map(
-    Fault.arbitraryUnsafe(nodes, {
-      clockJumps: ["-1 hour", "-10 seconds", "10 seconds", "1 hour"],
-      driftRates: [0.9, 1.1],
-      within: "40 seconds",
-      ...bounds
-    }),
-    (schedule): Fault.Schedule => schedule.map(withoutCorruption)
-  ),
+  faults: Fault.arbitraryUnsafe(nodes, {
+    clockJumps: ["-1 hour", "-10 seconds", "10 seconds", "1 hour"],
+    driftRates: [0.9, 1.1],
+    within: "40 seconds",
+    ...bounds
+  }),
   invariants: [agreement, acknowledged],
   checkEvery: "1 second",
   program

@@ -1,7 +1,6 @@
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import * as Arbitrary from "effect/Arbitrary"
 import * as Cause from "effect/Cause"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -466,17 +465,13 @@ describe("calls during random faults", () => {
       nodes,
       seeds: scaled(1, 300),
       maxShrinks: 20,
-      faults: Arbitrary.map(
-        Fault.arbitraryUnsafe(nodes, {
-          kinds: ["Crash", "Pause", "Partition", "OneWayPartition", "Link", "ResetConnections"],
-          from: "5 seconds",
-          within: "20 seconds",
-          longest: "15 seconds",
-          moves: false
-        }),
-        // leave out corruption, because a flipped bit can turn the id of a call into another id
-        (faults) => faults.filter((fault) => fault._tag !== "Link" || fault.link.corruption === undefined)
-      ),
+      faults: Fault.arbitraryUnsafe(nodes, {
+        kinds: ["Crash", "Pause", "Partition", "OneWayPartition", "Link", "ResetConnections"],
+        from: "5 seconds",
+        within: "20 seconds",
+        longest: "15 seconds",
+        moves: false
+      }),
       layer: server(log),
       program: (sim) =>
         Effect.gen(function*() {

@@ -10,14 +10,12 @@ import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
-import * as Arbitrary from "effect/Arbitrary"
 import * as Arr from "effect/Array"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
-import { withoutCorruption } from "../../support/withoutCorruption.ts"
 
 class Jobs extends Presence.Service<Jobs>()("test/Jobs", { key: Schema.Int, value: Schema.Int }) {}
 
@@ -116,15 +114,12 @@ export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpt
   parts: Swim.layer({ reconnectInterval: "5 seconds" }),
   layer: Layer.provideMerge(Layer.effect(View, View.make), Jobs.layer),
   title: "presence",
-  faults: Arbitrary.map(
-    Fault.arbitraryUnsafe(nodes, {
-      clockJumps: ["-10 seconds", "10 seconds"],
-      driftRates: [0.9, 1.1],
-      within: "50 seconds",
-      ...bounds
-    }),
-    (schedule): Fault.Schedule => schedule.map(withoutCorruption)
-  ),
+  faults: Fault.arbitraryUnsafe(nodes, {
+    clockJumps: ["-10 seconds", "10 seconds"],
+    driftRates: [0.9, 1.1],
+    within: "50 seconds",
+    ...bounds
+  }),
   invariants: [presence],
   checkEvery: "1 second",
   program

@@ -18,7 +18,6 @@ import { assert } from "@effect/vitest"
 import { Arbitrary, Effect, Fiber, Layer, Random, Schema } from "effect"
 import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepair.ts"
 import { strategies, variants } from "../../broadcast/strategies.ts"
-import { withoutCorruption } from "../../support/withoutCorruption.ts"
 import { findExcuse, leaveTimeout, type Loss } from "./orderExcuses.ts"
 import { History, pause, type Process, type Subscriber, type Traffic } from "./orderHistory.ts"
 
@@ -48,9 +47,6 @@ const namesOf = (length: number) => Array.from({ length }, (_, index) => `n${ind
 
 /** The zone of each process, in the order of the starts. A space means no zone. So a deploy can add or change a zone. */
 const layouts = ["abc", "ab", "aabbb", "ab b ab", "      abcabcabcabc"]
-
-const schedulesOf = (nodes: ReadonlyArray<string>, bounds: Fault.Bounds) =>
-  Arbitrary.map(Fault.arbitraryUnsafe(nodes, bounds), (schedule): Fault.Schedule => schedule.map(withoutCorruption))
 
 /** A flood does not fit into this store. */
 const smallStore = { maxBytes: 256 * 1024, maxPayloadSize: 64 * 1024 }
@@ -338,7 +334,7 @@ export const search = (seed: number, hasZones = false, totals: Counts = {}): str
     nodes,
     seeds: [seed],
     maxShrinks: 0,
-    faults: faults === undefined ? Arbitrary.Constant([]) : schedulesOf(nodes, faults),
+    faults: faults === undefined ? Arbitrary.Constant([]) : Fault.arbitraryUnsafe(nodes, faults),
     link: scenario.link ?? { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
     gossip: () => ({
       zone: hasZones && layout[starts++ % layout.length]!.trim() || undefined,
