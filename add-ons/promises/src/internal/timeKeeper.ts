@@ -6,6 +6,9 @@ import type { Wait } from "./bridge.ts"
 /** While the test waits, virtual time advances in steps of this many milliseconds. */
 const stepMillis = 10
 
+/** How long after its limit the condition of `until` may still end, in milliseconds. Its last poll begins at the limit. */
+const lastPollTimeout = 100
+
 interface WaitingCall {
   /**
    * The virtual time by which the `TimeKeeper` has advanced the clock while this call waited, in milliseconds. The
@@ -24,13 +27,15 @@ interface WaitingCall {
  */
 export class TimeKeeper {
   readonly #advance: (milliseconds: number) => Promise<void>
+  readonly #now: () => number
   readonly #atMost: number
   readonly #calls = new Set<WaitingCall>()
   /** The number of running operations that control the time themselves. This class takes no step meanwhile. */
   #controllers = 0
   #isStepping = false
 
-  constructor(advance: (milliseconds: number) => Promise<void>, atMost: number) {
+  constructor(advance: (milliseconds: number) => Promise<void>, now: () => number, atMost: number) {
+    this.#now = now
     this.#advance = advance
     this.#atMost = atMost
   }
@@ -59,10 +64,14 @@ export class TimeKeeper {
 
   /** Advances the time until `condition` returns a truthy value. `name` describes the wait in the error message. */
   async until<A>(name: string, condition: () => A | PromiseLike<A>, atMost: number): Promise<NonNullable<A>> {
-    for (let waited = 0;; waited += stepMillis) {
+    const deadline = this.#now() + atMost
+    while (true) {
+      const isLastPoll = this.#now() >= deadline
       const value = await condition()
-      if (value) return value
-      if (waited >= atMost) throw notSettled(name, atMost)
+      // The condition itself can take time, for example if it reads a map that waits for its first sync.
+      const isInTime = this.#now() <= deadline + lastPollTimeout
+      if (value && isInTime) return value
+      if (isLastPoll || !isInTime) throw notSettled(name, atMost)
       await this.control(() => this.#advance(stepMillis))
     }
   }

@@ -137,6 +137,13 @@ describe("the simulator", () => {
     await expect(cluster.until(() => false, { atMost: 500 })).rejects.toMatchObject({ code: "NotSettled" })
   })
 
+  it("fails a condition that holds only after it has itself waited beyond the limit", async () => {
+    const { cluster } = await threeNodes()
+    const holdsLate = () => cluster.advance(2000).then(() => true)
+
+    await expect(cluster.until(holdsLate, { atMost: 500 })).rejects.toMatchObject({ code: "NotSettled" })
+  })
+
   it("keeps maps and rate limits in a rolling deploy that replaces every node", async () => {
     const { a, cluster } = await threeNodes({ maps: ["flags"] })
     const limit = { limit: 1, window: 3_600_000 }
