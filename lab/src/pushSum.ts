@@ -1,12 +1,12 @@
-/** Measures the error of push-sum after each round, with and without loss: `node examples/average/errors.ts --help`. */
+/** Measures the error of push-sum after each round, with and without loss: `node lab/src/pushSum.ts --help`. */
 import { LocalNode } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Array, Console, Effect, FileSystem, Number, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import { colored, render } from "../../lab/src/shared/plot.ts"
-import { interval, pushSum, roundsPerEpoch } from "./pushSum.ts"
+import { interval, pushSum, roundsPerEpoch } from "../../examples/average/pushSum.ts"
+import { colored, render } from "./shared/plot.ts"
 
 const nodes = 64
 const seeds = [1, 2, 3, 4, 5]
@@ -53,7 +53,7 @@ const plot = (values: ReadonlyArray<object>) =>
 const flags = { file: Flag.String("plot").pipe(Flag.withDescription("Write the plot to this SVG file"), Flag.optional) }
 
 Command.make(
-  "errors",
+  "pushSum",
   flags,
   Effect.fnUntraced(function*({ file }) {
     const points = Object.entries(losses).flatMap(([series, loss]) => {
