@@ -33,4 +33,6 @@ it.simulation("only the winner gets a mail", {
     yield* ClusterTest.workload(sim, bid, { calls: 44, every: "500 millis" })
     yield* sim.advance("20 seconds")
     yield* sim.on(sim.running()[0]!, Effect.forEach(items, check))
+    // without this, the test would also pass if all bids had failed
+    assert.isNotEmpty(yield* sim.on(sim.running()[0]!, Inbox), "no item was sold")
   }))

@@ -99,7 +99,11 @@ const write = Effect.fnUntraced(function*(sim: Sim) {
   for (let round = 0; round < 26; round++) {
     yield* sim.advance("1 second")
     for (const name of sim.running()) {
-      for (const tag of Object.values(tags)) yield* Effect.ignore(send(sim, name, `SET ${tag}${round} ${name}`))
+      for (const tag of Object.values(tags)) {
+        yield* send(sim, name, `SET ${tag}${round} ${name}`).pipe(
+          Effect.catchReason("SimulationError", "NotRunning", () => Effect.void)
+        )
+      }
     }
   }
 })

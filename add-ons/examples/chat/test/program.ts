@@ -81,7 +81,9 @@ const follow = Effect.fnUntraced(function*(sim: Sim, node: string) {
     peers = event._tag === "NodeStopped" ? live : undefined
     if (peers === undefined) status.ended.openUnsafe()
   })
-  yield* Effect.ignore(sim.on(node, Effect.forkScoped(serve(sim, node))))
+  yield* sim.on(node, Effect.forkScoped(serve(sim, node))).pipe(
+    Effect.catchReason("SimulationError", "NotRunning", () => Effect.void)
+  )
   yield* status.ended.await
 
   if (peers === undefined) return yield* addRisk(sim, node, true)
