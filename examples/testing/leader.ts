@@ -33,6 +33,9 @@ export interface Options {
   readonly nodes: number
 }
 
+/** A version of the leader election. */
+export type Election = (options: Options) => Layer.Layer<Leader, never, Membership>
+
 const isMajority = (count: number, { nodes }: Options): boolean => count > nodes / 2
 
 /** Returns the live member with the lowest name, if the live members are a majority. */
@@ -46,7 +49,7 @@ const candidate = (members: ReadonlyArray<Member>, options: Options): Member | u
 // -----------------------------------------------------------------------------
 
 /** A node leads if it is the candidate in its own view. */
-export const layerByView = (options: Options): Layer.Layer<Leader, never, Membership> =>
+export const layerByView: Election = (options) =>
   Layer.effect(
     Leader,
     Effect.gen(function*() {
@@ -99,7 +102,7 @@ const now = Effect.map(Clock.monotonicTimeNanos, (nanos) => Number(nanos) / 1_00
  * A process can still pause after it has checked that it leads, and act when there is already a new leader. So systems
  * outside the cluster must detect this, or must tolerate repeated actions.
  */
-export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membership> =>
+export const layerByLease: Election = (options) =>
   Layer.effect(
     Leader,
     Effect.gen(function*() {

@@ -1,11 +1,22 @@
 /**
  * Searches for faults that break a leader election, and shows that a second version withstands them.
  *
- *     npx --yes pnpm@12.21.0 example:testing --help
+ * Run `node examples/testing/main.ts run.svg` to also write the timeline of the failed run as a picture.
  */
-import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Command } from "effect/cli"
-import * as Effect from "effect/Effect"
-import { command, Services } from "./command.ts"
+import { Simulation, Timeline } from "@effect-gossip/testkit"
+import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
+import { Effect } from "effect"
+import { layerByLease, layerByView } from "./leader.ts"
+import { search } from "./search.ts"
 
-command.pipe(Command.run({ version: "0.1.0" }), Effect.provide(Services), NodeRuntime.runMain)
+console.log("by view: the live node with the lowest name leads, if it sees a majority")
+const byView = search(layerByView)
+console.log(Simulation.format(byView))
+
+const file = process.argv[2]
+if (file !== undefined && byView._tag === "Failed") {
+  await Effect.runPromise(Effect.provide(Timeline.writeFile(byView.timeline, file), NodeFileSystem.layer))
+}
+
+console.log("\nby lease: the same, but the node also needs promises of a majority")
+console.log(Simulation.format(search(layerByLease)))
