@@ -10,6 +10,7 @@ import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
+import * as Sqlite from "node:sqlite"
 import { logTo } from "../../packages/core/test/support/logs.ts"
 
 const counter = (type: string) => {
@@ -52,6 +53,30 @@ describe("the default store", { timeout: 30_000 }, () => {
       )
       assert.lengthOf(lines.filter((line) => line.includes(entities!)), 1)
       Fs.rmSync(Path.dirname(leases!), { recursive: true })
+      assert.strictEqual(yield* run(visits.add, App), 2)
+    }))
+
+  it.live("returns to its backup after a kill (cluster/docs/reference/actors.md, Back up and restore)", () =>
+    Effect.gen(function*() {
+      const { files, Node, run } = yield* machine
+      const App = Layer.provideMerge(visits.layer, Layer.provide(Cluster, Node))
+      const backUpBetweenVisits = Effect.gen(function*() {
+        yield* visits.add
+        const file = files().find((file) => file.endsWith("entities.sqlite"))!
+        // The command `.backup` of `sqlite3` uses the same interface of SQLite.
+        const database = new Sqlite.DatabaseSync(file)
+        yield* Effect.promise(() => Sqlite.backup(database, `${file}.backup`))
+        database.close()
+        yield* visits.add
+        const openFiles = new Map([file, `${file}-wal`, `${file}-shm`].map((path) => [path, Fs.readFileSync(path)]))
+        return { file, openFiles }
+      })
+      const { file, openFiles } = yield* run(backUpBetweenVisits, App)
+      // A kill leaves the files as they were while the process was running.
+      for (const [path, bytes] of openFiles) Fs.writeFileSync(path, bytes)
+
+      for (const path of openFiles.keys()) Fs.renameSync(path, `${path}.old`)
+      Fs.copyFileSync(`${file}.backup`, file)
       assert.strictEqual(yield* run(visits.add, App), 2)
     }))
 

@@ -60,7 +60,10 @@ describe.skipIf(PgBouncer.isSkipped)("pools", { concurrent: true, timeout: 120_0
     Effect.gen(function*() {
       const { direct, url } = yield* start({ pool_mode: "transaction", default_pool_size: 1 })
       const { message } = yield* Effect.flip(makeCluster().start("a", url))
-      assert.match(message, /transaction pooling.*directly.*session pooling.*shardLockDisableAdvisory/)
+      assert.match(
+        message,
+        /transaction pooling.*directly.*session pooling.*stop all runners.*shardLockDisableAdvisory/
+      )
       const sql = yield* connect(direct)
       assert.isEmpty(yield* sql`SELECT FROM pg_tables WHERE schemaname = 'public'`)
       assert.isEmpty(yield* sql`SELECT FROM pg_locks WHERE ${isOurs}`)
