@@ -12,7 +12,8 @@ import {
   Option,
   Redacted,
   Result,
-  Schema
+  Schema,
+  SchemaTransformation
 } from "effect"
 import * as Cbor from "../../../src/internal/encoding/cbor.ts"
 import { binaryKeys } from "../../../src/internal/encoding/keyCodec.ts"
@@ -97,4 +98,31 @@ it("refuses a declared type without a JSON form, and names the remedy", () => {
 
 it("refuses a field whose name is a symbol, because CBOR would leave it out", () => {
   assert.throws(() => binary(Schema.Struct({ [Symbol.for("a")]: Schema.Int })), /name is a symbol/)
+})
+
+// The query loads the module again. A bundler also makes a copy if it includes Effect, and leaves the library outside.
+const SecondCopy: typeof Schema = await import(/* @vite-ignore */ `${import.meta.resolve("effect/Schema")}?copy`)
+
+const dateAsText = (S: typeof Schema) =>
+  S.Date.annotate({ toCodecJson: () => S.link<Date>()(S.String, SchemaTransformation.dateFromString) })
+
+const durationAsNumber = (S: typeof Schema) =>
+  S.Duration.annotate({
+    toCodecJson: () => S.link<Duration.Duration>()(S.Finite, SchemaTransformation.durationFromMillis)
+  })
+
+it.each<[name: string, schemaWith: (S: typeof Schema) => Codec, value: unknown, form: unknown]>([
+  ["a Date", (S) => S.Date, date, date],
+  ["bytes", (S) => S.Uint8Array, bytes, bytes],
+  ["a Duration", (S) => S.Duration, Duration.micros(1000n), { _tag: "Millis", value: 1 }],
+  ["a Date with the application's form", dateAsText, date, "1970-01-01T00:00:00.005Z"],
+  ["a Duration with the application's form", durationAsNumber, Duration.millis(5), 5]
+])("stores %s in the same way with a second copy of Effect", (_, schemaWith, value, form) => {
+  assert.notStrictEqual(SecondCopy.Date, Schema.Date)
+  for (const schema of [schemaWith(Schema), schemaWith(SecondCopy)]) {
+    const { decode, encode } = binary(schema)
+    const stored = Result.getOrThrow(encode(value))
+    assert.deepStrictEqual(Cbor.decode(stored), form)
+    assert.isTrue(Schema.toEquivalence(schema)(Result.getOrThrow(decode(stored)), value))
+  }
 })
