@@ -29,9 +29,12 @@ const features: Record<string, { readonly layer: Feature }> = {
   "the value of an ORMap": Replicated("Data", { crdt: Crdt.ORMap({ key: text, value: Crdt.ORSet(union) }) })
 }
 
-it.each(Object.entries(features))("the layer refuses an ambiguous union in %s", (_, { layer }) => {
-  assert.throws(() => start(layer), /union.*tag/)
-})
+it.each(Object.entries(features))(
+  "the layer refuses an ambiguous union in %s, and names the service",
+  (_, { layer }) => {
+    assert.throws(() => start(layer), /cannot encode the .* Data: a union.*tag/)
+  }
+)
 
 class Limit extends RpcMiddleware.Service<Limit>()("Limit", { error: Schema.DateTimeUtc }) {}
 
