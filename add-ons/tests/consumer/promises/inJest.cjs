@@ -41,3 +41,13 @@ test("a write reaches another simulated node", async () => {
   await cluster.until(() => b.map("flags").get("sale"))
   await cluster.close()
 })
+
+test("a map keeps a result of structuredClone, whose classes are not those of the test", async () => {
+  const user = { roles: new Set(["admin"]), limits: new Map([["day", 5]]), since: new Date(5) }
+  const cluster = await simulate({ nodes: ["a"], maps: ["users"] })
+  const users = cluster.nodes[0].map("users")
+  await users.set("ann", structuredClone(user))
+  const stored = await users.get("ann")
+  await cluster.close()
+  expect(stored).toEqual(user)
+})
