@@ -6,6 +6,7 @@ allowBuilds:
   "@parcel/watcher": false
   bun: true
   deno: true
+  esbuild: false
   node: true
 
 nodeVersion: 24.18.1

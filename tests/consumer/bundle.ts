@@ -18,6 +18,7 @@ const bundle = Effect.fnUntraced(function*(project: string, commands: string) {
   return (env: Record<string, string>) => start(file, [], { ...variables(project), GOSSIP_NAME: "bundled", ...env })
 })
 
+/** The `main.ts` of the project must start a node, and print the name of that node, followed by `says: `. */
 export const checkRecipe = Effect.fnUntraced(function*(project: string) {
   const launch = yield* bundle(project, recipe)
   const node = yield* launch({ GOSSIP_HTTP_PORT: "0", GOSSIP_DIRECTORY: Path.join(project, "data") })

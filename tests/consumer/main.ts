@@ -13,6 +13,7 @@ import { ignoreShellVariables } from "../support/shellVariables.ts"
 import * as Bundle from "./bundle.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
+import * as CommonJs from "./commonJs.ts"
 import * as ForgedCertificates from "./forgedCertificates.ts"
 import { parseReadme } from "./readmes.ts"
 import {
@@ -90,6 +91,7 @@ const program = Effect.gen(function*() {
     ForgedCertificates.check(library.folder, runtimes)
   )
   yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
+  yield* step("tsx ran a program in a CommonJS project", CommonJs.check(library.folder))
   yield* step("bundled a program with esbuild, and ran the bundle", Bundle.checkRecipe(library.folder))
   yield* step("a bundle without require named the remedy", Bundle.checkWithoutRequire(library.folder))
   yield* checkWithPnpm(pnpm, mainReadme.programs.get("main.ts")!)

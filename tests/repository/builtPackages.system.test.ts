@@ -57,7 +57,7 @@ layer(Installed, { excludeTestServices: true, timeout: "1 minute" })("the built 
     Effect.gen(function*() {
       const input = yield* write("topic.mjs", `import { Topic } from "@effect-gossip/core"\nconsole.log(Topic.Service)`)
       const { output } = yield* Effect.promise(() =>
-        bundle({ input, external: /^(effect|@noble|cborg)(\/|$)/, write: false })
+        bundle({ input, external: /^(effect|@noble)(\/|$)/, write: false })
       )
       const folders = new Set(output[0].code.match(/(?<="@effect-gossip\/core\/)[a-z]+(?=\/)/g))
       assert.containsAllKeys(folders, ["broadcast"])

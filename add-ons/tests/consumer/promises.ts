@@ -4,6 +4,7 @@ import * as Assert from "node:assert/strict"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { fromTool } from "../../../scripts/tools/fromTool.ts"
+import * as Bundle from "../../../tests/consumer/bundle.ts"
 import * as Command from "../../../tests/consumer/command.ts"
 import { type Manager, managers } from "../../../tests/consumer/install.ts"
 import { run } from "../../../tests/support/processes.ts"
@@ -44,6 +45,14 @@ export const main = async () => {
 }
 `
 
+const bundledProgram = `import { join } from "@effect-gossip/promises"
+
+const node = await join()
+const greetings = node.channel<string>("greetings")
+greetings.subscribe((text) => console.log(node.name + " says: " + text))
+await greetings.publish("hello")
+`
+
 /** Checks the size of the installed package, and that it has the licences of the library and of the dashboard. */
 const checkFiles = (project: string) => {
   const installed = Path.join(project, "node_modules/@effect-gossip/promises")
@@ -66,7 +75,7 @@ export interface Options {
   readonly databaseUrl: string
 }
 
-/** Installs the package, and uses it from CommonJS, an ES module, Jest, TypeScript and the command line. */
+/** Installs the package, and uses it from CommonJS, an ES module, Jest, TypeScript, esbuild and the command line. */
 export const check = Effect.fnUntraced(function*({ databaseUrl, manager, project, tarball }: Options) {
   const fs = yield* FileSystem.FileSystem
   const write = (name: string, text: string) => fs.writeFileString(Path.join(project, name), text)
@@ -96,4 +105,10 @@ export const check = Effect.fnUntraced(function*({ databaseUrl, manager, project
   const output = yield* node22(fromTool("consumer", "typescript5/bin/tsc"), "--module", module, "--listFiles")
   Assert.deepEqual(entries.filter((entry) => !output.includes(`/promises/dist/${entry}.d.ts`)), [])
   Assert.doesNotMatch(output, /node_modules\/@?effect(?!-gossip\/promises\/dist\/)/)
+
+  // The guide's commands install esbuild with npm.
+  if (manager === "npm") {
+    yield* write("main.ts", bundledProgram)
+    yield* Bundle.checkRecipe(project)
+  }
 })
