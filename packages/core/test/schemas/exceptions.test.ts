@@ -3,17 +3,19 @@ import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Result, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { runInNewContext } from "node:vm"
 import { binary } from "../../src/internal/encoding/valueCodec.ts"
 import * as MemberRpc from "../../src/rpc/MemberRpc.ts"
 
 class Denied extends Schema.TaggedError<Denied>()("Denied", {}) {}
 
+/** Like an exception from another realm, it does not inherit from our `Error`. */
+const foreignError: unknown = Object.setPrototypeOf(new Error("a"), {})
+
 it.each<[string, unknown]>([
   ["an Error", new Error("a")],
   ["an error of Effect", new Denied()],
   ["a DOMException", new DOMException("a")],
-  ["an Error from another realm", runInNewContext("new Error('a')")]
+  ["an Error from another realm", foreignError]
 ])("refuses %s in Schema.Unknown, and names the remedy", (_, cause) => {
   const problem = Result.getOrThrow(Result.flip(binary(Schema.Unknown).encode({ cause })))
   assert.include(problem, "use `Schema.Defect()`")
