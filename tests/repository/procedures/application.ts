@@ -21,7 +21,7 @@ export class Accounts extends Context.Service<Accounts, {
   readonly setOwner: (user: User) => Effect.Effect<unknown, Error>
   /** Writes all stored values again, in the form of this release. */
   readonly rewrite: Effect.Effect<void, Error>
-}>()("Accounts") {}
+}>()("effect-gossip/tests/repository/procedures/application/Accounts") {}
 
 export class Visits extends ReplicatedCrdt.Service<Visits>()("visits", { crdt: GCounter }) {}
 
