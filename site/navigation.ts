@@ -98,7 +98,8 @@ export const librarySections: ReadonlyArray<Section> = [
       "docs/decisions/0008-every-node-runs-broadcast-and-replication.md": "Every node runs broadcast and replication",
       "docs/decisions/0009-the-library-knows-no-add-on.md": "The library knows no add-on",
       "docs/decisions/0010-the-latest-time-wins.md": "The latest time wins",
-      "docs/decisions/0011-values-as-cbor.md": "The data of applications is CBOR"
+      "docs/decisions/0011-values-as-cbor.md": "The data of applications is CBOR",
+      "docs/decisions/0012-range-hashes-find-the-differences.md": "Range hashes find the differences"
     }
   }
 ]

@@ -9,7 +9,7 @@ describe("NotStable", () => {
     assert.strictEqual(message(undefined, []), "some members have not answered yet")
     assert.strictEqual(message(1, [{ node: "a", why: "Behind" }]), "members that may lack it: a")
     assert.strictEqual(
-      message(5, [{ node: "a", why: "Refusing" }, { node: "b", why: "NotHeld" }]),
+      message(5, [{ node: "a", why: "Refusing" }, { node: "b", why: "NotOpen" }]),
       "members that may lack it: a (it refuses writes), b (it has not opened it), 3 more"
     )
   })

@@ -58,7 +58,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * - a peer has not answered a challenge (`Unproven`), or has not finished its handshake in time (`SlowHandshake`);
  * - TLS has failed: `BadCertificate` (the peer's), `RefusedCertificate` (this node's), `NoTls`, `BadTlsFiles`;
  * - a queue is full: `MailboxFull`, `SendQueueFull`, `LogsFull`;
- * - a message cannot be used: `Unexpected`, `Misdirected` (for another node), `Stranger` (the sender is not a member),
+ * - a message cannot be used: `Unexpected`, `Misdirected` (for another node), `NotMember` (the sender is not a member),
  *   `WrongSource` (a datagram of one member has the source address of another);
  * - a connection was refused, because this node does not serve its purpose (`NotServed`), has reached a limit
  *   (`ConnectionsFull`), or the certificate of the peer lacks its name (`WrongName`);

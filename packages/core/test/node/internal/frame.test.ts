@@ -62,13 +62,13 @@ describe("Frame", () => {
 
   it("a frame starts with the magic byte, the version and the hash of the cluster name", () => {
     const frame = Frame.encode(0x01020304, ping)
-    assert.deepStrictEqual([...frame.subarray(0, Frame.headerSize)], [0xe6, 3, 1, 2, 3, 4, 0, 0, 0, 0])
+    assert.deepStrictEqual([...frame.subarray(0, Frame.headerSize)], [0xe6, 4, 1, 2, 3, 4, 0, 0, 0, 0])
   })
 
   it("a datagram names its recipient and its sender", () => {
     const sender = Frame.senderHash({ id: "a", address: fromStringUnsafe("10.0.0.1:7946") })
     const frame = Frame.assemble(Frame.toName(0x01020304, "b"), [], sender)
-    assert.strictEqual(Hex.encode(frame), "e603eacb2c82b36339ec")
+    assert.strictEqual(Hex.encode(frame), "e604eacb2c82b36339ec")
   })
 
   it("a node of another cluster accepts none of the destinations of its namesake", () => {

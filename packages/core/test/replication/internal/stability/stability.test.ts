@@ -59,7 +59,7 @@ describe("stability", () => {
     cluster.nodes[2]!.close()
     const progress = watch(cluster, 1)
     cluster.advance(3000)
-    assert.deepStrictEqual(progress()?.lacking, [{ node: "n002", why: "NotHeld" }])
+    assert.deepStrictEqual(progress()?.lacking, [{ node: "n002", why: "NotOpen" }])
     cluster.nodes[2]!.open()
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
   })
