@@ -46,9 +46,9 @@ describe("a leaving node", () => {
       )
   )
 
-  it("blames no member while a long transfer makes progress", () =>
+  it.each([0, 1, 2, 3, 4, 5, 6, 7])("blames no member while a long transfer makes progress, with seed %i", (seed) =>
     run(
-      { nodes: 8, layer, link: { bandwidth: 200_000 }, minimumLogLevel: "Info" },
+      { seed, nodes: 8, layer, link: { bandwidth: 200_000 }, minimumLogLevel: "Info" },
       Effect.fnUntraced(function*(sim, lines) {
         yield* sim.advance("10 seconds")
         yield* sim.on("n0", fill(20, 50_000))

@@ -32,6 +32,7 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
   const logIfUnanswered = Effect.fnUntraced(function*(handoff: Handoff, candidates: Iterable<string>) {
     // During a transfer, the node asks no other member, so it is normal that it hears none of them.
     const receiver = receivers.get(handoff)
+    if (receiver !== undefined && node.isResponsive(receiver)) return
     const awaited = receiver === undefined ? [...candidates] : [receiver]
     const unheard = awaited.filter((id) => node.timeSinceContact(id) >= patience)
     // A stop runs several handoffs. Log only once per `leaveTimeout`, so that they do not repeat the line.
