@@ -46,17 +46,20 @@ describe("a leaving node", () => {
       )
   )
 
-  it.each([0, 1, 2, 3, 4, 5, 6, 7])("blames no member while a long transfer makes progress, with seed %i", (seed) =>
-    run(
-      { seed, nodes: 8, layer, link: { bandwidth: 200_000 }, minimumLogLevel: "Info" },
-      Effect.fnUntraced(function*(sim, lines) {
-        yield* sim.advance("10 seconds")
-        yield* sim.on("n0", fill(20, 50_000))
-        const [duration] = yield* Effect.timed(sim.stop("n0"))
-        assert.isAbove(Duration.toSeconds(duration), 3)
-        assert.isEmpty(waitsIn(lines))
-      })
-    ))
+  it.each([0, 1, 2, 3, 4, 5, 6, 7])(
+    "blames no member while a long transfer makes progress, with seed %i",
+    (seed) =>
+      run(
+        { seed, nodes: 8, layer, link: { bandwidth: 200_000 }, minimumLogLevel: "Info" },
+        Effect.fnUntraced(function*(sim, lines) {
+          yield* sim.advance("10 seconds")
+          yield* sim.on("n0", fill(20, 50_000))
+          const [duration] = yield* Effect.timed(sim.stop("n0"))
+          assert.isAbove(Duration.toSeconds(duration), 3)
+          assert.isEmpty(waitsIn(lines))
+        })
+      )
+  )
 
   it("finds a seed that has just restarted", () =>
     run(
