@@ -12,10 +12,7 @@ const kind: CollectionKind = { _tag: "crdt", states: statesOf(PNCounter.kind) }
 const key = new Uint8Array(0)
 
 const add = (node: Node, by: number) =>
-  node.update(
-    key,
-    (state, replica) => PNCounter.increment((state as State | undefined) ?? PNCounter.empty, replica, by)
-  )
+  node.update((state, replica) => PNCounter.increment((state as State | undefined) ?? PNCounter.empty, replica, by))
 
 const valueOf = (node: Node) => {
   const entry = node.handle.read(key)
@@ -52,7 +49,7 @@ describe("a replica of a CRDT", () => {
     const sets: CollectionKind = { _tag: "crdt", states: statesOf(Names.kind) }
     const limits = { maxKeySize: 1, maxKeys: 1, maxValueSize: 4096, maxBytes: 5120 }
     const update = (node: Node, mutate: (state: Set, replica: { node: string; incarnation: number }) => Set) =>
-      node.update(key, (state, replica) => mutate((state as Set | undefined) ?? Names.empty, replica))
+      node.update((state, replica) => mutate((state as Set | undefined) ?? Names.empty, replica))
     const name = (text: string, i: number) => `${text} ${i} ${"x".repeat(40)}`
     const addNames = (node: Node, text: string, count: number) => {
       for (let i = 0; i < count; i++) update(node, (state, replica) => Names.add(state, replica, name(text, i)))
@@ -113,7 +110,7 @@ describe("a replica of a CRDT", () => {
     const mutate = () => {
       throw new Error("no")
     }
-    const result = node.update(key, mutate)
+    const result = node.update(mutate)
     assert.strictEqual(result?._tag, "Failed")
     assert.strictEqual(node.handle.size().keys, 0)
   })

@@ -2,6 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import { retiredBelow } from "../../../../src/crdt/causalContext.ts"
 import { statesOf } from "../../../../src/crdt/states.ts"
+import { stateKey } from "../../../../src/replication/internal/collection/crdtState.ts"
 import { GCounter, ORMap, ORSet } from "../../../crdt/throwing.ts"
 import { Cluster, type ClusterOptions, type Node } from "../cluster.ts"
 import { crash, replace, type Replacement, separate } from "../deploys.ts"
@@ -11,14 +12,13 @@ const retention = 30_000
 /** The time from a notice to the retirement. */
 const wait = 2 * retention + 30_000
 const year = 365 * 86_400_000
-const key = new Uint8Array(0)
 
 const open = (nodes: number, options: ClusterOptions = {}) =>
   new Cluster(nodes, { kind: { _tag: "crdt", states: statesOf(Counts.kind) }, retention, ...options }).open()
 
-const stateOf = (node: Node) => (node.handle.read(key)?.state ?? Counts.empty) as typeof Counts.empty
+const stateOf = (node: Node) => (node.handle.read(stateKey)?.state ?? Counts.empty) as typeof Counts.empty
 const add = (node: Node, by = 1, name = "visits") =>
-  node.update(key, (_, writer) => Counts.update(stateOf(node), name, (count) => GCounter.increment(count, writer, by)))
+  node.update((_, writer) => Counts.update(stateOf(node), name, (count) => GCounter.increment(count, writer, by)))
 const values = ({ nodes }: Cluster) => nodes.map((node) => GCounter.value(Counts.child(stateOf(node), "visits")))
 const writersAt = (node: Node) => [...stateOf(node).context.nodes.values()].reduce((sum, { size }) => sum + size, 0)
 const hasRetired = (node: Node) => retiredBelow(stateOf(node).context) > 0
@@ -110,7 +110,7 @@ describe("a counter with former writers", () => {
     add(cluster.nodes[2]!, 1, "removed")
     announceRetirement(cluster)
     crash(cluster, 2)
-    cluster.nodes[1]!.update(key, () => Counts.remove(stateOf(cluster.nodes[1]!), "removed"))
+    cluster.nodes[1]!.update(() => Counts.remove(stateOf(cluster.nodes[1]!), "removed"))
     cluster.advance(2 * wait)
     announceRetirement(cluster)
     cluster.advance(2 * wait)
@@ -155,7 +155,7 @@ describe("a counter with former writers", () => {
     const due = { ...Counts.empty, notice: { ...stateOf(cluster.nodes[0]!).notice!, age: year } }
     const [fresh] = open(1).nodes
     add(fresh!)
-    fresh!.update(key, () => due)
+    fresh!.update(() => due)
     fresh!.cluster.advance(retention)
     assert.isFalse(hasRetired(fresh!))
   })
@@ -183,8 +183,8 @@ describe("a counter with former writers", () => {
 describe("a set with former writers", () => {
   const Tags = ORSet(Schema.String)
   const kind = { _tag: "crdt", states: statesOf(Tags.kind) } as const
-  const tagsOf = (node: Node) => (node.handle.read(key)?.state ?? Tags.empty) as typeof Tags.empty
-  const tag = (node: Node, name: string) => node.update(key, (_, writer) => Tags.add(tagsOf(node), writer, name))
+  const tagsOf = (node: Node) => (node.handle.read(stateKey)?.state ?? Tags.empty) as typeof Tags.empty
+  const tag = (node: Node, name: string) => node.update((_, writer) => Tags.add(tagsOf(node), writer, name))
 
   it("keeps the writes of a node that was cut off for much longer than the retention", () => {
     const cluster = open(3, { kind })
