@@ -71,7 +71,7 @@ export const bugs: ReadonlyArray<Bug> = [
     plant: method(CollectionState.prototype, "receiveEntry", (sound) => {
       let entries = 0
       return function(this: CollectionState, bytes, from) {
-        return ++entries % 5 === 0 ? "Known" : sound.call(this, bytes, from)
+        return ++entries % 5 === 0 ? { _tag: "Known" } : sound.call(this, bytes, from)
       }
     }),
     finds: /as stable|lost/
