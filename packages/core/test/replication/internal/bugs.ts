@@ -78,7 +78,7 @@ export const bugs: ReadonlyArray<Bug> = [
   },
   {
     name: "a node adopts the version vector of a peer before it has the entries",
-    plant: method(Session.prototype, "compare", (sound) =>
+    plant: method(Session.prototype, "chooseMode", (sound) =>
       function(this: Session, theirs) {
         this.collection.adopt(this.peer, theirs.versions, theirs.watermark)
         return sound.call(this, theirs)
