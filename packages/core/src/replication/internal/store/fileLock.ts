@@ -44,6 +44,21 @@ const held = new Set<string>()
 /** Cached information about this process from `/proc`, indexed by the `FileSystem` that read it. */
 const selves = new WeakMap<FileSystem.FileSystem, Option.Option<Process>>()
 
+type LockState =
+  | { readonly _tag: "NotHeld" }
+  /** The disk was full when this process created the file, so the file is empty. */
+  | { readonly _tag: "HeldWithoutContent" }
+  | { readonly _tag: "Held"; readonly content: string }
+
+const isOwnFile = (state: LockState, found: string): boolean =>
+  state._tag === "Held" ? found === state.content : state._tag === "HeldWithoutContent" && found === ""
+
+/** Reads the lines of a lock file. The last three are absent if the holder has no `/proc`. */
+const parseLockFile = (content: string) => {
+  const [id = "", inode, system, pid, start] = content.split("\n")
+  return { id, inode, system, pid, start }
+}
+
 export interface FileLock {
   /** Takes the lock if this process does not have it yet. Fails with `Busy` if another process holds it. */
   readonly acquire: Effect.Effect<void, PlatformError>
@@ -62,18 +77,14 @@ export const make = Effect.fnUntraced(
     const self = selves.get(fs) ?? (yield* Effect.option(processOf(fs, "self")))
     selves.set(fs, self)
     const holder = Option.match(self, { onNone: () => [], onSome: ({ pid, start, system }) => [system, pid, start] })
-    /**
-     * The content of the lock file while this process has the lock. Empty if the disk was full when the file was
-     * created.
-     */
-    let own: string | undefined
+    let state: LockState = { _tag: "NotHeld" }
     let confirmedAt = -Infinity
     const confirmed = Effect.map(Clock.currentTimeMillis, (now) => {
       confirmedAt = now
     })
 
     const read = Effect.map(Effect.option(fs.readFileString(path)), Option.getOrUndefined)
-    const isOwn = Effect.map(read, (found) => found !== undefined && found === own)
+    const isOwn = Effect.map(read, (found) => found !== undefined && isOwnFile(state, found))
     const info = Effect.map(Effect.option(fs.stat(path)), Option.getOrUndefined)
 
     const create = Effect.scoped(Effect.gen(function*() {
@@ -85,12 +96,12 @@ export const make = Effect.fnUntraced(
 
     /** Whether the process that holds the lock still runs. Undefined if `/proc` cannot tell. */
     const isAlive = Effect.fnUntraced(function*(found: string) {
-      const [other, inode, system, pid, start] = found.split("\n")
+      const { id: other, inode, pid, start, system } = parseLockFile(found)
       // The lock file contains its own inode number. If the numbers differ, the file was copied together with its
       // directory, and the holder has locked only the original.
       if (inode !== undefined && inode !== inodeOf(yield* info)) return false
       if (Option.isNone(self) || system !== self.value.system || pid === undefined) return undefined
-      if (pid === self.value.pid && start === self.value.start) return held.has(other!)
+      if (pid === self.value.pid && start === self.value.start) return held.has(other)
       const running = yield* Effect.option(processOf(fs, pid))
       return Option.isSome(running) && running.value.start === start
     })
@@ -121,24 +132,25 @@ export const make = Effect.fnUntraced(
       for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const created = yield* Effect.result(create)
         if (created._tag === "Success") {
-          own = created.success
+          state = { _tag: "Held", content: created.success }
           return
         }
         // The disk is full, so the file may exist without content. This process can still touch the file to show that
         // the lock is held.
         if (isFull(created.failure)) {
-          own = ""
+          state = { _tag: "HeldWithoutContent" }
           return
         }
         if (created.failure.reason._tag !== "AlreadyExists") return yield* Effect.fail(created.failure)
         const found = yield* read
         if (found === undefined) continue
-        if (found === "" && own === "") {
+        if (found === "" && state._tag === "HeldWithoutContent") {
           yield* remove(found)
           continue
         }
-        if (found === own && own.split("\n")[1] === inodeOf(yield* info)) return
-        if ((yield* isAlive(found)) ?? (yield* watcher.isTouched(path))) return yield* inUse(found.split("\n")[3])
+        if (isOwnFile(state, found) && parseLockFile(found).inode === inodeOf(yield* info)) return
+        const isHolderRunning = (yield* isAlive(found)) ?? (yield* watcher.isTouched(path))
+        if (isHolderRunning) return yield* inUse(parseLockFile(found).pid)
         yield* remove(found)
       }
       return yield* inUse(undefined)
@@ -152,7 +164,7 @@ export const make = Effect.fnUntraced(
     const touch = Effect.gen(function*() {
       if (!(yield* isOwn)) return
       // try to write the lock file again, because the disk may have space now
-      if (own === "") yield* acquire
+      if (state._tag === "HeldWithoutContent") yield* acquire
       const now = (yield* Clock.currentTimeMillis) / 1000
       yield* fs.utimes(path, now, now)
       yield* confirmed
