@@ -4,7 +4,7 @@ import * as Queue from "effect/Queue"
 import * as Schedule from "effect/Schedule"
 import { fail, type NotStored, type ReplicationError, StoreFailed } from "../../errors.ts"
 import type { CollectionStore } from "../../ReplicaStore.ts"
-import type { Commit } from "../model.ts"
+import type { Commit, CommitResult } from "../model.ts"
 
 const retries = Schedule.min([Schedule.exponential(100), Schedule.spaced("1 second")])
 
@@ -17,7 +17,7 @@ const retries = Schedule.min([Schedule.exponential(100), Schedule.spaced("1 seco
 export const makeCommitter = Effect.fnUntraced(function*(
   collection: string,
   store: CollectionStore,
-  done: (commit: Commit, isStored: boolean) => Effect.Effect<void>,
+  done: (commit: Commit, result: CommitResult) => Effect.Effect<void>,
   onFailure: (error: ReplicationError<NotStored>) => void
 ) {
   const waiting = yield* Queue.unbounded<Commit>()
@@ -27,10 +27,10 @@ export const makeCommitter = Effect.fnUntraced(function*(
       Effect.catchDefect((cause) => fail(new StoreFailed({ collection, operation: "commit", cause }))),
       Effect.tapError((error) => {
         onFailure(error)
-        return done(commit, false)
+        return done(commit, { _tag: "NotStored", reason: error.reason })
       }),
       Effect.retry(retries),
-      Effect.andThen(done(commit, true))
+      Effect.andThen(done(commit, { _tag: "Stored" }))
     )
   yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(waiting), run)))
   return (commit: Commit): void => {

@@ -1,4 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
+import { StoreFailed } from "../../../../src/replication/errors.ts"
 import { Cluster, entriesIn } from "../cluster.ts"
 
 describe("durable replicas", () => {
@@ -26,8 +27,9 @@ describe("durable replicas", () => {
     assert.deepStrictEqual([first, second], [undefined, undefined])
     const { commit } = node.happened("Committing").at(-1)!
     const before = [...node.results].filter(({ _tag }) => _tag === "NotStored").length
-    node.step(() => commit.done(false))
-    node.step(() => commit.done(false))
+    const reason = new StoreFailed({ collection: "test", operation: "commit", cause: "a broken disk" })
+    node.step(() => commit.done({ _tag: "NotStored", reason }))
+    node.step(() => commit.done({ _tag: "NotStored", reason }))
     const after = [...node.results].filter(({ _tag }) => _tag === "NotStored").length
     assert.strictEqual(after - before, 2)
     // the next commit stores these entries even though their writes failed
