@@ -105,7 +105,7 @@ export class RumorHandoff {
     }
     const lacking = ids.filter((id) => !store.has(id))
     // Request the missing rumors as if they were too large for a datagram, so that they travel on the connection.
-    this.#requests.add(from, [], lacking, false)
+    this.#requests.add(from, { small: [], large: lacking, isRepair: false })
     return { _tag: "HandoffResponse", lacking: packIds(lacking), leaving: options.isLeaving?.() === true }
   }
 }
