@@ -5,8 +5,8 @@
 import { keyOf } from "../internal/collections/idMap.ts"
 import type { ItemIndex } from "./itemIndex.ts"
 import {
-  children,
   packRanges,
+  partsPerRange,
   type Path,
   type Range,
   rangeSize,
@@ -82,7 +82,7 @@ export class RangeComparison<Key> {
       const path = waiting.pop()!
       const range = describe(this.#index, path, this.#listsAllItems ? maxListed : few)
       if (this.#listsAllItems && range._tag === "Hashes") {
-        for (let child = children - 1; child >= 0; child--) waiting.push(childOf(path, child))
+        for (let child = partsPerRange - 1; child >= 0; child--) waiting.push(childOf(path, child))
         continue
       }
       ranges.push(range)

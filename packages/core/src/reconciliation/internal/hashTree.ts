@@ -9,7 +9,7 @@
  * An _item_ is a 64-bit hash of an entry. A _range_ consists of the items below one node of the tree, and a `Path`
  * identifies it.
  */
-import { children, empty, type Hashes, nibble, type Path, several, single } from "../messages.ts"
+import { type Hashes, nibble, PartKind, partsPerRange, type Path } from "../messages.ts"
 
 const none = -1
 
@@ -80,7 +80,7 @@ export class HashTree {
   add(slot: number): void {
     this.#toggle(slot, 1)
     this.#link(slot)
-    if (this.size > children * width(this.#depth)) this.#rebuild(this.#depth + 1)
+    if (this.size > partsPerRange * width(this.#depth)) this.#rebuild(this.#depth + 1)
   }
 
   remove(slot: number): void {
@@ -105,19 +105,21 @@ export class HashTree {
 
   /** Returns the hashes of the 16 parts of a range. */
   hashes(path: Path): Hashes {
-    const kinds = new Uint8Array(children)
-    const sums = new Uint32Array(2 * children)
+    const kinds = new Uint8Array(partsPerRange)
+    const sums = new Uint32Array(2 * partsPerRange)
     if (path.depth < this.#depth) {
       const below = this.#levels[path.depth + 1]!
-      const first = nodeAt(path.position, path.depth) * children
-      for (let child = 0; child < children; child++) kinds[child] = Math.min(below.counts[first + child]!, several)
-      sums.set(below.sums.subarray(2 * first, 2 * (first + children)))
+      const first = nodeAt(path.position, path.depth) * partsPerRange
+      for (let child = 0; child < partsPerRange; child++) {
+        kinds[child] = Math.min(below.counts[first + child]!, PartKind.several)
+      }
+      sums.set(below.sums.subarray(2 * first, 2 * (first + partsPerRange)))
     } else {
       const { highs, lows, positions } = this.#slots()
       this.#forEachOfLeaf(path, (slot) => {
         const [high, low] = [highs[slot]!, lows[slot]!]
         const child = nibble({ depth: path.depth, position: positions[slot]!, high, low }, path.depth)
-        kinds[child] = kinds[child] === empty ? single : several
+        kinds[child] = kinds[child] === PartKind.empty ? PartKind.single : PartKind.several
         sums[2 * child]! ^= high
         sums[2 * child + 1]! ^= low
       })
