@@ -138,7 +138,8 @@ export class Groups<G, Entry, Change> {
     })
     const leave = (subscribers: Subscribers<Entry>) =>
       Effect.sync(() => {
-        if (--subscribers.streams === 0) this.#subscribers.delete(group)
+        subscribers.streams--
+        if (subscribers.streams === 0) this.#subscribers.delete(group)
       })
     return Stream.unwrap(this.#catchUp.pipe(Effect.andThen(Effect.acquireRelease(join, leave)), Effect.map(stream)))
   }

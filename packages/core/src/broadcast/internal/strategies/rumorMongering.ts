@@ -165,7 +165,9 @@ class RumorMongering implements StrategyInstance {
       const hot = this.#hot.get(id)
       if (hot !== undefined) hot.wasKnown = true
     }
-    if (refused === undefined || !this.#offered.delete(from) || this.#huntsLeft === 0) return
+    if (refused === undefined || !this.#offered.has(from)) return
+    this.#offered.delete(from)
+    if (this.#huntsLeft === 0) return
     this.#huntsLeft--
     const [peer] = this.#host.selector.next(1)
     if (peer !== undefined) this.#contact(peer.address)

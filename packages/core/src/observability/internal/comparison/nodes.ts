@@ -44,7 +44,9 @@ export const groupBy = <A>(items: Iterable<A>, keyOf: (item: A) => string): Arra
   const groups = new Map<string, Array<A>>()
   for (const item of items) {
     const key = keyOf(item)
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item])
+    const group = groups.get(key) ?? []
+    group.push(item)
+    groups.set(key, group)
   }
   return [...groups.values()]
 }
