@@ -37,10 +37,10 @@ class DirectMail implements StrategyInstance {
   /** The rumors that this node is sending, in order of publication. */
   readonly #mailings = new Map<number, Mailing>()
   #members: ReadonlyArray<Peer> = []
-  #membersVersion = NaN
+  #membersVersion: number | undefined
   /** Number of messages that this node may still send in `#round`. */
   #left = 0
-  #round = -1
+  #round: number | undefined
 
   constructor(settings: Settings, host: Host) {
     this.#settings = settings
