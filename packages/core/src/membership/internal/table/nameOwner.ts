@@ -1,0 +1,77 @@
+/**
+ * Decides which entry of the member table owns a name. An entry is "gone" if its member is dead or has left.
+ *
+ * Several entries can "claim" the same name, but users see only one of them, the "owner". For example, `web-1` crashes
+ * at address A, and restarts at address B. The table now has two entries for `web-1`. The entry at A has the earlier
+ * claim, so it stays the owner until it fails a probe. Then the name passes to the entry at B.
+ *
+ * A report that the entry at A is gone is not enough to pass the name on, because an attacker could forge it. The gone
+ * entry "reserves" the name until this node's own probe has failed. `nameConflicts.ts` sends these probes.
+ */
+import type { Entry } from "./memberTable.ts"
+
+/**
+ * Two claims to the same name count as simultaneous if they are at most this many milliseconds apart, because nodes may
+ * receive the two updates in different orders. Also, a member that returns within this time keeps its claim.
+ */
+export const sameTime = 3000
+
+/**
+ * Returns the entry that users see for a name. Among live members, these rules apply in order:
+ *
+ * 1. A member that answers this node wins over one that does not.
+ * 2. The member that has had the name for the longest time wins.
+ * 3. If the claims were simultaneous, the lower incarnation wins, so that all nodes choose the same member.
+ *
+ * A gone member wins over the best live member only if it still reserves the name (`isReserved`), and its claim is
+ * earlier or simultaneous. If all members with the name are gone, the highest incarnation wins.
+ */
+export const chooseOwner = (named: ReadonlyArray<Entry>): Entry | undefined => {
+  let owner: Entry | undefined
+  for (const entry of named) {
+    if (entry.member !== undefined && (owner === undefined || precedes(entry, owner))) owner = entry
+  }
+  if (owner === undefined || owner.isGone) return owner
+  for (const entry of named) if (entry.isReserved && entry.claim <= owner.claim) owner = entry
+  return owner
+}
+
+/**
+ * Returns an entry whose claim is simultaneous with a new one. The two processes must also have started at the same
+ * time. Their incarnations show this, because a first incarnation is the start time of its process.
+ */
+export const findSimultaneous = (named: ReadonlyArray<Entry>, incarnation: number, now: number): Entry | undefined =>
+  named.find(({ contestableUntil, state }) =>
+    now <= contestableUntil && Math.abs(state.incarnation - incarnation) <= sameTime
+  )
+
+/** Orders entries by their claims, and then by incarnation. Gone members that have released their name come last. */
+export const byClaim = (a: Entry, b: Entry): number => {
+  const hasReleased = (entry: Entry) => entry.isGone && !entry.isReserved
+  if (hasReleased(a) !== hasReleased(b)) return hasReleased(a) ? 1 : -1
+  if (!hasReleased(a) && a.claim !== b.claim) return a.claim - b.claim
+  return a.state.incarnation - b.state.incarnation
+}
+
+/**
+ * Takes the entries with one name, and returns those that may be evicted to make room for a new claim. The earliest
+ * entry that reserves the name is left out. Otherwise an attacker could end the reservation by sending many new claims.
+ */
+export const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
+  const [first] = named.filter((entry) => entry.isReserved).sort((a, b) => a.claim - b.claim)
+  return named.filter((entry) => entry !== first)
+}
+
+/** Returns whether `a` has a better claim to a name than `b`. `chooseOwner` lists the rules. */
+const precedes = (a: Entry, b: Entry): boolean => {
+  if (a.isGone !== b.isGone) return b.isGone
+  if (!a.isGone) {
+    if (a.isLocallySuspected !== b.isLocallySuspected) return b.isLocallySuspected
+    if (a.claim !== b.claim) return a.claim < b.claim
+    if (Math.abs(a.aliveSince - b.aliveSince) > sameTime) return a.aliveSince < b.aliveSince
+  }
+  if (a.state.incarnation !== b.state.incarnation) {
+    return a.isGone ? a.state.incarnation > b.state.incarnation : a.state.incarnation < b.state.incarnation
+  }
+  return a.state.address < b.state.address
+}
