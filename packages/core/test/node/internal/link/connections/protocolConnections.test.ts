@@ -14,7 +14,6 @@ it("queues at most 1 MiB of bulk frames for a peer, and still accepts control fr
       open: () => new Connection({ fork: Effect.runFork, schedule: constVoid, onBytes: constVoid }),
       list: () => [],
       accepted: () => [],
-      isReady: () => false,
       isCutOff: () => false,
       isHeardSince: constTrue,
       disconnect: constVoid,
