@@ -34,8 +34,8 @@ export interface Wire {
   reset(): void
 }
 
-const normal = 1000
-const abnormal = 1006
+/** The codes of a `Socket.CloseEvent` for a close and for a reset, as in WebSocket (RFC 6455 §7.4.1). */
+export const closeCodes = { normal: 1000, abnormal: 1006 }
 
 const encoder = new TextEncoder()
 
@@ -71,7 +71,7 @@ export class ConnectionEnd implements Wire {
       writer: Effect.succeed({
         write: (chunk) => {
           if (!Socket.isCloseEvent(chunk)) return this.#write([chunk])
-          return Effect.sync(() => chunk.code === normal ? this.end() : this.abort())
+          return Effect.sync(() => chunk.code === closeCodes.normal ? this.end() : this.abort())
         },
         writeAll: (chunks) => this.#write(chunks)
       })
@@ -169,7 +169,7 @@ export class ConnectionEnd implements Wire {
   }
 
   #fail(): Effect.Effect<never, Socket.SocketError> {
-    const code = this.#state === "Reset" ? abnormal : normal
+    const code = this.#state === "Reset" ? closeCodes.abnormal : closeCodes.normal
     return Effect.fail(new Socket.SocketError({ reason: new Socket.SocketCloseError({ code }) }))
   }
 
