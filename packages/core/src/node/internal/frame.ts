@@ -162,7 +162,7 @@ export const decodeMessages = <A>(frame: Uint8Array, start: number, decoder: Dec
 }
 
 /** Returns the reason why this release cannot read a frame, or `undefined`. */
-export const checkFormat = (frame: Uint8Array): DropReason | undefined => {
+export const checkFormat = (frame: Uint8Array): "Malformed" | "ForeignVersion" | undefined => {
   if (frame.length < headerSize || frame[0] !== magic) return "Malformed"
   return isReadable(wireVersion, versionOf(frame)) ? undefined : "ForeignVersion"
 }
