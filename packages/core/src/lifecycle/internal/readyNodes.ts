@@ -8,10 +8,9 @@
  * The list matters until this node has been ready itself. After that, the class polls it only while a caller asks for
  * it, by keeping a scope of `consult` open.
  */
-import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import { constFalse } from "effect/Function"
 import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
 import type { ReadyNode, Registration } from "../../membership/Discovery.ts"
 import type * as Lifecycle from "../Lifecycle.ts"
@@ -23,74 +22,92 @@ const interval = 1000
 /** Timeout for one reading of the list, in milliseconds. */
 const timeout = 10_000
 
-export class ReadyNodes implements Lifecycle.ReadyNodes {
+/** What the start of a node knows about the list. */
+export interface ReadyList extends Lifecycle.ReadyNodes {
+  /** Waits until the first reading has succeeded or failed. */
+  readonly tried: Effect.Effect<void>
+  /** Waits until the last of the listed nodes has stopped. */
+  readonly emptied: Effect.Effect<void>
+}
+
+/** The list of a node that has no `Discovery`, or one without records. It is always empty. */
+export const none: ReadyList = {
+  consult: Effect.void,
+  mayRun: false,
+  tried: Effect.void,
+  emptied: Effect.never,
+  includes: () => false,
+  areAmong: () => true,
+  describe: () => undefined
+}
+
+/** The list is `Unknown` from each start of the polling until the discovery has answered. */
+type List = { readonly _tag: "Unknown" } | { readonly _tag: "Listed"; readonly nodes: ReadonlyArray<ReadyNode> }
+
+interface Dependencies {
+  readonly read: NonNullable<Registration["readyNodes"]>
   /** Returns whether this node has been ready. From then on, the list matters only during `consult`. */
-  hasBeenReady: () => boolean = constFalse
-  /**
-   * Returns whether this node has left the cluster. It must then stop appearing in the lists of other nodes, because it
-   * no longer gives them data, even if its process still runs.
-   */
-  hasLeft: () => boolean = constFalse
-  /** Returns whether a live peer has the address. The discovery asks this before it deletes a record. */
-  hasMemberAt: (address: Address) => boolean = constFalse
-  /** The latest list. It is undefined until the discovery has answered once. */
-  #nodes: ReadonlyArray<ReadyNode> | undefined = []
-  readonly #tried = Latch.makeUnsafe(true)
+  readonly hasBeenReady: () => boolean
+  /** The polling ends when this scope closes. */
+  readonly scope: Scope.Scope
+}
+
+export class ReadyNodes implements ReadyList {
+  readonly #dependencies: Dependencies
+  #list: List = { _tag: "Unknown" }
+  #isPolling = false
+  readonly #tried = Latch.makeUnsafe()
   readonly #emptied = Latch.makeUnsafe()
   /** The number of open scopes of {@link consult}. */
   #consulters = 0
+  readonly tried = this.#tried.await
+  readonly emptied = this.#emptied.await
+
+  constructor(dependencies: Dependencies) {
+    this.#dependencies = dependencies
+  }
+
   /** Starts to poll the list, unless the polling already runs. */
-  #start: Effect.Effect<unknown> = Effect.void
+  readonly start: Effect.Effect<unknown> = Effect.suspend(() => {
+    if (this.#isPolling) return Effect.void
+    this.#isPolling = true
+    this.#list = { _tag: "Unknown" }
+    this.#tried.closeUnsafe()
+    return Effect.forkIn(this.#poll(), this.#dependencies.scope)
+  })
 
   /**
-   * Polls `list` for as long as the list matters. Ignores failures, because the discovery already reports them when it
-   * looks up addresses.
+   * Polls for as long as the list matters. Ignores failures, because the discovery already reports them when it looks up
+   * addresses.
    */
-  watch(list: NonNullable<Registration["readyNodes"]>) {
-    const update = (nodes: ReadonlyArray<ReadyNode>) => {
-      const hasEmptied = nodes.length === 0 && this.#nodes !== undefined && this.#nodes.length > 0
-      this.#nodes = nodes
-      return hasEmptied ? this.#emptied.release : Effect.void
-    }
-    const read = list.pipe(
+  #poll(): Effect.Effect<void> {
+    const read = this.#dependencies.read.pipe(
       Effect.timeout(timeout),
-      Effect.flatMap(update),
+      Effect.flatMap((nodes) => this.#update(nodes)),
       Effect.exit,
       Effect.andThen(this.#tried.open)
     )
-    const body = () => Effect.all([read, Effect.sleep(interval)], { concurrency: 2 })
-    let isReading = false
-    const continueReading = () => {
-      isReading = this.#applies()
-      return isReading
-    }
-    const readAll = Effect.whileLoop({ while: continueReading, body, step: () => {} })
-    return Effect.flatMap(Effect.scope, (scope) => {
-      this.#start = Effect.suspend(() => {
-        if (isReading) return Effect.void
-        isReading = true
-        this.#nodes = undefined
-        this.#tried.closeUnsafe()
-        return Effect.forkIn(readAll, scope)
-      })
-      return this.#start
+    return Effect.gen({ self: this }, function*() {
+      while (this.#applies()) yield* Effect.all([read, Effect.sleep(interval)], { concurrency: 2 })
+      this.#isPolling = false
     })
+  }
+
+  #update(nodes: ReadonlyArray<ReadyNode>): Effect.Effect<unknown> {
+    const hadNodes = this.#list._tag === "Listed" && this.#list.nodes.length > 0
+    this.#list = { _tag: "Listed", nodes }
+    return hadNodes && nodes.length === 0 ? this.#emptied.release : Effect.void
   }
 
   readonly consult = Effect.acquireRelease(
     Effect.sync(() => this.#consulters++),
     () => Effect.sync(() => this.#consulters--)
-  ).pipe(Effect.andThen(() => this.#start), Effect.andThen(this.#tried.await))
+  ).pipe(Effect.andThen(this.start), Effect.andThen(this.#tried.await))
 
   get mayRun(): boolean {
-    return this.#nodes?.length !== 0 && this.#applies()
+    const mayHaveNodes = this.#list._tag === "Unknown" || this.#list.nodes.length > 0
+    return mayHaveNodes && this.#applies()
   }
-
-  /** Waits until the first reading has succeeded or failed. */
-  readonly tried = this.#tried.await
-
-  /** Waits until the last of the listed nodes has stopped. */
-  readonly emptied = this.#emptied.await
 
   /**
    * Returns whether a peer is one of the listed nodes. A record counts only if this node has seen it being renewed.
@@ -102,7 +119,7 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
   }
 
   areAmong(names: ReadonlyArray<string>): boolean {
-    return this.#nodes?.every(({ name }) => names.includes(name)) === true
+    return this.#list._tag === "Listed" && this.#list.nodes.every(({ name }) => names.includes(name))
   }
 
   describe(reached: ReadonlyArray<string> = []): string | undefined {
@@ -118,16 +135,10 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
 
   /** Returns whether the list matters now. */
   #applies(): boolean {
-    return this.#consulters > 0 || !this.hasBeenReady()
+    return this.#consulters > 0 || !this.#dependencies.hasBeenReady()
   }
 
   #renewed(): ReadonlyArray<ReadyNode> {
-    return this.#nodes?.filter(({ isRenewed }) => isRenewed) ?? []
+    return this.#list._tag === "Listed" ? this.#list.nodes.filter(({ isRenewed }) => isRenewed) : []
   }
 }
-
-/** The list of the node that is being built. A node without `Discovery` has none. */
-export const CurrentReadyNodes = Context.Reference<ReadyNodes | undefined>(
-  "@effect-gossip/core/lifecycle/internal/readyNodes",
-  { defaultValue: () => undefined }
-)
