@@ -62,7 +62,8 @@ class TestNode {
       callbacks: {
         send: (to, datagram) => this.sent.push({ to, datagram }) > 0,
         sendFrame: constTrue,
-        streamTo: constUndefined,
+        findWritable: constUndefined,
+        ensureOpen: constUndefined,
         request: constVoid,
         warn: constVoid
       }
