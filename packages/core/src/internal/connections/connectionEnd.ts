@@ -40,12 +40,19 @@ export const closeCodes = { normal: 1000, abnormal: 1006 }
 const encoder = new TextEncoder()
 
 /**
- * Offers a `Socket` that follows the rules of `Transport.Connection`. The methods of {@link Wire} receive the signals
- * of the peer. These methods never resume a waiting fiber synchronously, but schedule it.
+ * Offers a `Socket` that follows the rules of `Transport.Connection`. As on a TCP connection, `close` and `reset` are
+ * the acts of this end. The signals of the other end arrive at `fromPeer`.
  */
-export class ConnectionEnd implements Wire {
-  /** Carries signals to the peer. Set it before you use `socket`. */
+export class ConnectionEnd {
+  /** Carries signals to the peer. Two ends refer to each other, so the one that is made first gets this later. */
   peer: Wire | undefined
+  /** Receives the signals of the peer. They never resume a waiting fiber synchronously, but schedule it. */
+  readonly fromPeer: Wire = {
+    data: (bytes) => this.#onData(bytes),
+    credit: (count) => this.#onCredit(count),
+    close: () => this.#finish("Closed"),
+    reset: () => this.#finish("Reset")
+  }
   readonly socket: Socket.Socket
   readonly #window: number
   readonly #waiting = new Set<() => void>()
@@ -67,11 +74,11 @@ export class ConnectionEnd implements Wire {
     this.peer = peer
     const reader: Socket.Reader = { pull: this.#pull, upgrade: Socket.SocketUpgradeError.unsupported }
     this.socket = Socket.make({
-      reader: Effect.acquireRelease(Effect.succeed(reader), () => Effect.sync(() => this.end())),
+      reader: Effect.acquireRelease(Effect.succeed(reader), () => Effect.sync(() => this.close())),
       writer: Effect.succeed({
         write: (chunk) => {
           if (!Socket.isCloseEvent(chunk)) return this.#write([chunk])
-          return Effect.sync(() => chunk.code === closeCodes.normal ? this.end() : this.abort())
+          return Effect.sync(() => chunk.code === closeCodes.normal ? this.close() : this.reset())
         },
         writeAll: (chunks) => this.#write(chunks)
       })
@@ -79,7 +86,7 @@ export class ConnectionEnd implements Wire {
   }
 
   /** Closes this end. The peer still gets all written bytes. */
-  end(): void {
+  close(): void {
     if (this.#state !== "Open") return
     this.#state = "Closing"
     this.#flush()
@@ -88,16 +95,16 @@ export class ConnectionEnd implements Wire {
   }
 
   /** Resets the connection at both ends, unless it has already ended. */
-  abort(): void {
+  reset(): void {
     if (this.#hasEnded) return
-    this.reset()
+    this.#finish("Reset")
     this.peer?.reset()
   }
 
-  data(bytes: Uint8Array): void {
+  #onData(bytes: Uint8Array): void {
     if (this.#hasEnded || bytes.length === 0) return
     this.#received += bytes.length
-    if (this.#received > this.#window) return this.abort()
+    if (this.#received > this.#window) return this.reset()
     this.#unread.push(bytes)
     // A closing end discards the bytes, but still gives credit for them. Otherwise two closing ends could wait for each
     // other's credit for ever.
@@ -105,18 +112,10 @@ export class ConnectionEnd implements Wire {
     this.#wake()
   }
 
-  credit(count: number): void {
+  #onCredit(count: number): void {
     this.#credit += count
     this.#flush()
     this.#wake()
-  }
-
-  close(): void {
-    this.#finish("Closed")
-  }
-
-  reset(): void {
-    this.#finish("Reset")
   }
 
   get #hasEnded(): boolean {
@@ -164,7 +163,7 @@ export class ConnectionEnd implements Wire {
     this.#sent += count
     if (count > 0) this.peer?.data(this.#unsent.take(count).slice())
     if (this.#state !== "Closing" || this.#unsent.size > 0) return
-    this.close()
+    this.#finish("Closed")
     this.peer?.close()
   }
 
