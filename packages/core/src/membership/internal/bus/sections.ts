@@ -45,13 +45,14 @@ const sizeOf = ({ address, id }: { readonly id: string; readonly address: string
  * Sorts sections by key (name and address), beginning after `last`, the key that was sent last. For example, if `last`
  * is b, the order is c, d, a, b. So each section gets its turn, even if members join and leave.
  */
-const continueAfter = (sections: Array<Section>, last: string): void => {
-  const rank = new Map(sections.map((section) => {
-    const key = keyOf(section)
-    return [section, key > last ? `0${key}` : `1${key}`] as const
-  }))
-  sections.sort((a, b) => rank.get(a)! < rank.get(b)! ? -1 : 1)
+const continueAfter = (sections: ReadonlyArray<Section>, last: string): Array<Section> => {
+  const sorted = sections.map((section) => ({ key: keyOf(section), section })).sort((a, b) => a.key < b.key ? -1 : 1)
+  const rotated = [...sorted.filter(({ key }) => key > last), ...sorted.filter(({ key }) => key <= last)]
+  return rotated.map(({ section }) => section)
 }
+
+/** A section without the age of a pong reports its member as PFAIL. */
+const isPfail = (section: Section): boolean => section.pong === undefined
 
 export class Sections {
   readonly #bus: Bus
@@ -92,12 +93,11 @@ export class Sections {
     const sections: Array<Section> = []
     let room = context.maxDatagramSize - headerOverhead - sizeOfText(context.id) - context.address.length -
       metadata.length
-    const add = (section: Section, reserved: number): boolean => {
-      const size = sizeOf(section)
-      if (room - size < reserved || sections.length >= maxSections) return false
-      room -= size
+    const fits = (section: Section, reserved: number) =>
+      room - sizeOf(section) >= reserved && sections.length < maxSections
+    const add = (section: Section) => {
+      room -= sizeOf(section)
       sections.push(section)
-      return true
     }
     // Count the members that a section can describe: all live ones except this node and the receiver.
     const described = clusterSize - (to.isGone ? 1 : 2)
@@ -105,16 +105,22 @@ export class Sections {
     const others = newcomers.filter((entry) => entry !== to)
     const isEligible = (entry: Entry) => entry !== to && this.#pinging.hasAnswered(entry) && !newcomers.includes(entry)
     if (others.length < wanted) others.push(...this.#bus.state.choosePeers(wanted - others.length, isEligible))
+    // Keep room for the first of the other members, so that many PFAIL members do not displace them all.
     const least = others.slice(0, minSections).reduce((sum, { state }) => sum + sizeOf(state), 0)
     const reserved = Math.min(least, Math.floor(room / 2))
     const failing = [...this.#failing(to)]
     const peer = this.#pinging.peer(to)
-    if (peer !== undefined && failing.length > 1) continueAfter(failing, peer.lastReported)
-    for (const section of failing) {
-      if (!add(section, reserved)) break
+    const inTurn = peer !== undefined && failing.length > 1 ? continueAfter(failing, peer.lastReported) : failing
+    for (const section of inTurn) {
+      if (!fits(section, reserved)) break
+      add(section)
       if (peer !== undefined) peer.lastReported = keyOf(section)
     }
-    for (const entry of others) if (!add(this.#sectionOf(entry), 0)) break
+    for (const entry of others) {
+      const section = this.#sectionOf(entry)
+      if (!fits(section, 0)) break
+      add(section)
+    }
     return sections
   }
 
@@ -145,27 +151,35 @@ export class Sections {
     if (rules.clock.rejectIfAhead(section)) return
     const entry = table.get(keyOf(section))
     if (entry === self || entry === by) return
-    const isPfail = section.pong === undefined
-    if (!isPfail && isNews(section, entry)) this.#indirect.onReport(section, by)
+    if (!isPfail(section) && isNews(section, entry)) this.#indirect.onReport(section, by)
     if (entry === undefined) {
-      return this.#admission.verify(by.state.address, section, () => this.#handshakes.start(section, by))
-    }
-    if (entry.isGone) {
-      const isNewer = section.incarnation > entry.state.incarnation
-      const isOutdated = !isNewer && (isPfail || entry.state.status === "Left")
-      if (isOutdated) return this.#bus.sendState(entry, by.state.address)
-      // If the sender reaches a member that this node lists as dead or left, start a handshake with the member. This
-      // happens for example after a partition.
-      return isPfail ? undefined : this.#handshakes.start(section, by)
-    }
-    if (isPfail) this.#reports.add(entry, by, section.incarnation)
+      this.#admission.verify(by.state.address, section, () => this.#handshakes.start(section, by))
+    } else if (entry.isGone) this.#receiveAboutGone(entry, section, by)
+    else this.#receiveAboutLive(entry, section, by)
+  }
+
+  #receiveAboutGone(entry: Entry, section: Section, by: Entry): void {
+    const isNewer = section.incarnation > entry.state.incarnation
+    const isOutdated = !isNewer && (isPfail(section) || entry.state.status === "Left")
+    if (isOutdated) return this.#bus.sendState(entry, by.state.address)
+    // If the sender reaches a member that this node lists as dead or left, start a handshake with the member. This
+    // happens for example after a partition.
+    if (!isPfail(section)) this.#handshakes.start(section, by)
+  }
+
+  #receiveAboutLive(entry: Entry, section: Section, by: Entry): void {
+    if (isPfail(section)) this.#reports.add(entry, by, section.incarnation)
     else this.#reports.withdraw(entry, by)
     const peer = this.#pinging.peer(entry)
+    // The member is gone now if the report has completed a majority.
     if (peer === undefined || entry.isGone) return
     if (section.incarnation > entry.state.incarnation) {
       // ping the member, because its answer contains its new state
       if (peer.ping === undefined) this.#pinging.ping(peer)
-    } else if (!isPfail && section.incarnation === entry.state.incarnation && !this.#reports.has(entry)) {
+      return
+    }
+    const isUndisputed = section.incarnation === entry.state.incarnation && !this.#reports.has(entry)
+    if (isUndisputed && section.pong !== undefined) {
       this.#pinging.onReportedPong(entry, section.pong, section.uptime ?? 0)
     }
   }
