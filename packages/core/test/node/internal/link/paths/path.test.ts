@@ -113,7 +113,7 @@ const inOrder = (...events: ReadonlyArray<Event>): Event => (fixture) => events.
 const ack: Event = (fixture) => fixture.ack()
 const lose: Event = (fixture) => fixture.lose()
 const wait = (millis: number): Event => (fixture) => fixture.advance(millis)
-const doubt = (size: Size): Event => ({ path }) => path.doubt(size)
+const doubt = (size: Size): Event => ({ path }) => path.onPossibleLoss(size)
 const arrive = (size: Size): Event => ({ path }) => path.recordArrival(size)
 const sendWithProbe = (size: number): Event => ({ path }) => path.startCheckInDatagram(size)
 const message: Event = ({ path }) => path.onMessageReceived()
