@@ -16,8 +16,12 @@ export const stepTimesDuring = <E, R>(effect: Effect.Effect<unknown, E, R>) =>
         const { id } = this.options
         times.set(id, (times.get(id) ?? 0) + realMillis() - start)
       }
-    const { fire, flush, handle } = Actor.prototype
-    Object.assign(Actor.prototype, { fire: measured(fire), flush: measured(flush), handle: measured(handle) })
-    const restore = Effect.sync(() => Object.assign(Actor.prototype, { fire, flush, handle }))
+    const { runDueTimers, flush, handle } = Actor.prototype
+    Object.assign(Actor.prototype, {
+      runDueTimers: measured(runDueTimers),
+      flush: measured(flush),
+      handle: measured(handle)
+    })
+    const restore = Effect.sync(() => Object.assign(Actor.prototype, { runDueTimers, flush, handle }))
     return Effect.as(Effect.ensuring(effect, restore), times)
   })

@@ -134,7 +134,7 @@ export const sendQueueSize = Metric.gauge("gossip_send_queue_size", { descriptio
  * @since 0.1.0
  */
 export const mailboxPeak = Metric.gauge("gossip_mailbox_peak", {
-  description: "Highest value of gossip_mailbox_size so far"
+  description: "Highest value of gossip_mailbox_size so far, without commands"
 })
 
 /**

@@ -62,12 +62,15 @@ export class Stalls {
   #add(millis: number, now: number): void {
     const { node, status, wallClock, warn } = this.#options
     this.totalMillis += millis
-    if (this.#stalls.push({ at: wallClock(), millis, endedAt: now }) > maxStalls) this.#stalls.shift()
+    this.#stalls.push({ at: wallClock(), millis, endedAt: now })
+    if (this.#stalls.length > maxStalls) this.#stalls.shift()
     if (millis >= longStall) {
       status.recordUnsafe({ kind: "Stalled", node, message: `${node} stood still for ${seconds(millis)} s` })
     }
     const { count, total } = this.#recent()
-    if (millis < (total < maxTotal ? longStall : probeTimeout)) return
+    // Once the stalls add up to a problem, warn of each one that counts towards it.
+    const shortestWithWarning = total < maxTotal ? longStall : probeTimeout
+    if (millis < shortestWithWarning) return
     const time = count === 1
       ? `${seconds(total)} s`
       : `${seconds(total)} s in ${count} stalls within ${period / 1000} s`

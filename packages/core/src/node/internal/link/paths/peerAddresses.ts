@@ -157,7 +157,7 @@ export class PeerAddresses {
   }
 
   /** The node has asked a source, which says that it advertises the address of the peer. */
-  onIntroduction(peer: Address, source: Address): void {
+  onAddressReply(peer: Address, source: Address): void {
     if (!this.isMissing(peer)) return
     this.onSourceLost(source)
     this.#set(peer, { _tag: "Detour", source, hasAnswered: false })

@@ -12,7 +12,7 @@ type Event = (addresses: PeerAddresses) => void
 const answer: Event = (addresses) => addresses.onAnswer(peer)
 const ackFrom = (from: Address, of = peer): Event => (addresses) => addresses.onAckFromOtherSource(of, from)
 const unreachable: Event = (addresses) => addresses.onUnreachable(peer)
-const introduction: Event = (addresses) => addresses.onIntroduction(peer, source)
+const introduction: Event = (addresses) => addresses.onAddressReply(peer, source)
 const move: Event = (addresses) => addresses.onPossibleMove(peer)
 const sourceLost: Event = (addresses) => addresses.onSourceLost(source)
 const detourEnd: Event = (addresses) => addresses.onDetourEnd(peer)
