@@ -19,7 +19,8 @@ export class RecentMap<K, V> extends Map<K, V> {
   override set(key: K, value: V): this {
     // Drop the iterator from time to time. When the engine resizes the map, it allocates a new hash table. An iterator
     // that does not advance keeps all the old tables in memory.
-    if (++this.#writes % this.#capacity === 0) this.#oldest = undefined
+    this.#writes++
+    if (this.#writes % this.#capacity === 0) this.#oldest = undefined
     this.delete(key)
     if (this.size >= this.#capacity) {
       this.#oldest ??= this.keys()

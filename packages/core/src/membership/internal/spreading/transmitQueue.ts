@@ -70,7 +70,8 @@ export class TransmitQueue {
         if (entry === urgent) continue
         if (entry.bytes.length > room) {
           // give up once several updates have failed to fit, because most updates have a similar size
-          if (++skippedAsTooLarge > 8) break search
+          skippedAsTooLarge++
+          if (skippedAsTooLarge > 8) break search
           continue
         }
         room -= entry.bytes.length

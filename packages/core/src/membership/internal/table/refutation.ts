@@ -63,7 +63,11 @@ export class Refutation {
       if (update.incarnation > incarnation) this.announceLeave(update.incarnation)
       return
     }
-    if (update._tag === "Alive" && !this.#mayRefuteAlive()) return
+    if (update._tag === "Alive") {
+      const count = this.#countForeignAlive()
+      if (count === maxRefutations + 1) this.#names.reportDuplicate()
+      if (count > maxRefutations) return
+    }
     context.count(MembershipMetrics.refutations, { update: update._tag })
     context.log(
       "Info",
@@ -74,21 +78,18 @@ export class Refutation {
   }
 
   /**
-   * Counts an attempt to refute an `Alive`, and returns whether it is within the limit.
+   * Counts an attempt to refute an `Alive`, and returns the number of attempts in the present window.
    *
    * An `Alive` with this node's name and address, which this node has not sent, has one of two sources:
    *
    * - An earlier process. A first incarnation is the start time of a process, so the earlier process can have the
    *   higher incarnation if its clock was ahead. One refutation is enough in this case.
-   * - Another running process. Without the limit, the two processes would refute each other forever.
+   * - Another running process. Without a limit, the two processes would refute each other forever.
    */
-  #mayRefuteAlive(): boolean {
+  #countForeignAlive(): number {
     const { now } = this.state
-    if (now - this.#recent.since > window) this.#recent = { since: now, count: 1 }
-    else if (++this.#recent.count > maxRefutations) {
-      if (this.#recent.count === maxRefutations + 1) this.#names.reportDuplicate()
-      return false
-    }
-    return true
+    if (now - this.#recent.since > window) this.#recent = { since: now, count: 0 }
+    this.#recent.count++
+    return this.#recent.count
   }
 }
