@@ -100,9 +100,9 @@ export interface TcpEndpoint extends Pick<Transport["Service"], "address" | "rea
 export const make = (
   settings: Settings
 ): Effect.Effect<TcpEndpoint, TransportError<NotBound | UnknownHost>, Scope.Scope> =>
-  Effect.map(Endpoint.make(settings, Bind.bindTcp), ({ endpoint, reach, shutdown }) => ({
+  Effect.map(Endpoint.make(settings, Bind.bindTcp), ({ endpoint, routing, shutdown }) => ({
     ...endpoint,
-    checkRoute: (to) => Result.getOrUndefined(Result.flip(reach.route(to))),
+    checkRoute: (to) => Result.getOrUndefined(Result.flip(routing.route(to))),
     isClosed: shutdown.begun,
     orClosed: shutdown.orClosed
   }))

@@ -16,7 +16,7 @@ const advertised = (bound: string, available: ReturnType<typeof machine>) =>
   NetAddress.formatIp(addresses.advertisable(ip(bound), available))
 
 const reach = (bound: string) =>
-  addresses.makeReach(NetAddress.inetAddressUnsafe(ip(bound), 1), { lookup: () => assert.fail("looked up") })
+  addresses.makeRouting(NetAddress.inetAddressUnsafe(ip(bound), 1), { lookup: () => assert.fail("looked up") })
 
 const route = (bound: string, to: string) =>
   Result.match(reach(bound).route(Address.fromStringUnsafe(to)), {
