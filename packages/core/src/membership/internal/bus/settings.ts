@@ -43,6 +43,11 @@ const reportsPerMessage = 17
  *   the reports need several messages, and this step takes that many times longer.
  */
 export const detectionTime = (settings: BusSettings, clusterSize: number): number => {
-  const messages = Math.max(1, Math.ceil(clusterSize / 2 / (2 * reportsPerMessage)))
-  return (3 + messages) * settings.nodeTimeout / 2 + 3 * tickOf(settings)
+  const { nodeTimeout } = settings
+  const pingInterval = nodeTimeout / 2
+  // At most half of the members can fail at once, because the others must be a majority.
+  const maxFailing = clusterSize / 2
+  // In each interval, a node sends each peer two messages with reports: a ping, and the pong for that peer's ping.
+  const reportIntervals = Math.max(1, Math.ceil(maxFailing / (2 * reportsPerMessage)))
+  return pingInterval + nodeTimeout + reportIntervals * pingInterval + 3 * tickOf(settings)
 }
