@@ -83,7 +83,10 @@ describe("Outbound", () => {
       sendCapacity: 8,
       clock: { now: 0 },
       // The member is dead, so that the test notices a lookup of live members only.
-      identification: { isUnknownPeer: () => member === undefined, nameAt: (_, isLive) => isLive ? undefined : member },
+      identification: {
+        isUnknownPeer: () => member === undefined,
+        nameAt: (_, among) => among === "Live" ? undefined : member
+      },
       encoder: {
         encode: (_, { _tag }) => new Uint8Array(_tag === "Huge" ? 2000 : 100),
         warnOfSize: () => events.push("warning")
