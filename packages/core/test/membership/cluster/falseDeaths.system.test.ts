@@ -13,6 +13,6 @@ it("faults and deploys cause no false death by a refused port", () => {
 
 it("the search finds the planted bug that a refused port is enough, even if the member answers", () =>
   assertFinds(Plant.all(
-    Plant.method(RefusalProbes.prototype, "onAnswer", () => () => true),
+    Plant.method(RefusalProbes.prototype, "onAck", () => () => true),
     Plant.method(Refutation.prototype, "receive", () => () => {})
   )))

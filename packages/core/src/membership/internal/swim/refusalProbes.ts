@@ -72,7 +72,7 @@ export class RefusalProbes {
 
   /** Called when this node has seen the refusal. */
   witness(target: Entry): void {
-    this.#begin(target, true)
+    this.#begin(target, { isWitness: true })
   }
 
   /** Called when another node has reported the refusal. */
@@ -80,7 +80,7 @@ export class RefusalProbes {
     const { incarnation } = target.state
     if (this.#followed.get(target) === incarnation) return
     this.#followed.set(target, incarnation)
-    this.#begin(target, false)
+    this.#begin(target, { isWitness: false })
   }
 
   /** Returns whether a probe of the member's current incarnation is running. */
@@ -88,7 +88,7 @@ export class RefusalProbes {
     return this.#probes.get(target)?.incarnation === target.state.incarnation
   }
 
-  #begin(target: Entry, isWitness: boolean): void {
+  #begin(target: Entry, { isWitness }: Pick<Probe, "isWitness">): void {
     if (this.has(target)) return
     const isSingle = !isWitness && this.#state.isLarge && this.#health.score === 0
     const probe = { target, nonce: this.#state.nonce(), incarnation: target.state.incarnation, isWitness, isSingle }
@@ -120,15 +120,22 @@ export class RefusalProbes {
     this.#state.context.setTimer(delay, () => this.#step(probe, step + 1))
   }
 
-  /** Handles an ack or a nack. Returns false if it does not belong to one of these probes. */
-  onAnswer(nonce: number, isAck: boolean): boolean {
-    for (const probe of this.#probes.values()) {
-      if (probe.nonce !== nonce) continue
-      if (!isAck) return true
-      this.#probes.delete(probe.target)
-      this.#listener.onAnswer(probe.target)
-      return true
-    }
-    return false
+  /** Returns whether a nonce belongs to one of these probes. They ignore their nacks. */
+  hasNonce(nonce: number): boolean {
+    return this.#find(nonce) !== undefined
+  }
+
+  /** Handles an ack. Returns false if it does not belong to one of these probes. */
+  onAck(nonce: number): boolean {
+    const probe = this.#find(nonce)
+    if (probe === undefined) return false
+    this.#probes.delete(probe.target)
+    this.#listener.onAnswer(probe.target)
+    return true
+  }
+
+  #find(nonce: number): Probe | undefined {
+    for (const probe of this.#probes.values()) if (probe.nonce === nonce) return probe
+    return undefined
   }
 }
