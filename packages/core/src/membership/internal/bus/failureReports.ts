@@ -46,7 +46,7 @@ export class FailureReports {
       reports = new Map()
       this.#reports.set(subject, reports)
     }
-    if (!reports.delete(by)) {
+    if (!reports.has(by)) {
       if (this.#count >= reportsPerMember * settings.maxMembers) return context.drop("ReportsFull")
       this.#count++
     }
@@ -57,7 +57,8 @@ export class FailureReports {
   /** Removes a reporter's failure report about a member, because the member answers the reporter again. */
   withdraw(subject: Entry, by: Entry): void {
     const reports = this.#reports.get(subject)
-    if (reports?.delete(by) !== true) return
+    if (reports === undefined || !reports.has(by)) return
+    reports.delete(by)
     this.#count--
     if (reports.size === 0) this.#reports.delete(subject)
   }

@@ -1,3 +1,4 @@
+import { ceilLog } from "../../../internal/numbers/math.ts"
 import { suspicionTimeout } from "../detection/suspicionTimeout.ts"
 import type { Settings } from "../settings.ts"
 import { spreadTime } from "../spreading/updateGossip.ts"
@@ -28,9 +29,9 @@ export const roundsForAll = (clusterSize: number, maxDatagramSize: number): numb
 /**
  * Number of rounds until a heartbeat has reached all members with near certainty. In each round, the number of members
  * that have the heartbeat grows by more than half (Karp et al. 2000). Reaching the last few members doubles the number
- * of rounds.
+ * of rounds, and two more are a margin. For example, 100 members need 2 * 7 + 2 = 16 rounds.
  */
-export const spreadRounds = (clusterSize: number): number => 2 * (32 - Math.clz32(Math.max(1, clusterSize - 1))) + 2
+export const spreadRounds = (clusterSize: number): number => 2 * ceilLog(Math.max(2, clusterSize), 2) + 2
 
 /**
  * Returns the settings for the code that Heartbeat shares with Swim. These settings are the defaults of Swim, scaled to
@@ -69,7 +70,10 @@ const usualDatagramSize = 1390
 export const detectionTime = (settings: HeartbeatSettings, nodes: number): number => {
   const { gossipInterval, phiThreshold } = settings
   const gossip = gossipSettings(settings)
+  // The member's last heartbeat still spreads after its failure. Only then does φ begin to grow towards the threshold.
   const silence = silenceAt(phiThreshold) * maxInterval(settings) + spreadRounds(nodes) * gossipInterval
-  return roundsForAll(nodes, usualDatagramSize) * silence + gossipInterval +
-    suspicionTimeout(gossip.suspicionMultiplier, nodes, gossipInterval) + spreadTime(gossip, nodes)
+  // Both steps take longer if the digests need several datagrams, and a node looks at φ only once per round.
+  const untilSuspected = roundsForAll(nodes, usualDatagramSize) * silence + gossipInterval
+  const untilDead = untilSuspected + suspicionTimeout(gossip.suspicionMultiplier, nodes, gossipInterval)
+  return untilDead + spreadTime(gossip, nodes)
 }

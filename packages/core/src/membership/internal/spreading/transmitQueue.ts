@@ -5,6 +5,9 @@
  * update for each subject, which is the member that the update describes. A new update replaces the old one.
  */
 
+/** The search for updates ends once more than this many have failed to fit, because most have a similar size. */
+const maxSkipped = 8
+
 interface Entry {
   readonly subject: string
   readonly bytes: Uint8Array
@@ -65,13 +68,12 @@ export class TransmitQueue {
     const taken = urgent !== undefined && urgent.bytes.length <= budget ? [urgent] : []
     let room = budget - (taken[0]?.bytes.length ?? 0)
     let skippedAsTooLarge = 0
-    search: for (const entries of this.#byTransmits) {
+    for (const entries of this.#byTransmits) {
       for (const entry of entries) {
         if (entry === urgent) continue
         if (entry.bytes.length > room) {
-          // give up once several updates have failed to fit, because most updates have a similar size
           skippedAsTooLarge++
-          if (skippedAsTooLarge > 8) break search
+          if (skippedAsTooLarge > maxSkipped) return taken
           continue
         }
         room -= entry.bytes.length
