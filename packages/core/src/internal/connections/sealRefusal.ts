@@ -29,7 +29,7 @@ export interface SealRefusal {
 }
 
 export const packRefusal = ({ isReady, reason }: SealRefusal): Uint8Array =>
-  Uint8Array.of(sealedMagic, reasons.indexOf(reason) + 1 | (isReady ? 0 : notReady))
+  Uint8Array.of(sealedMagic, (reasons.indexOf(reason) + 1) | (isReady ? 0 : notReady))
 
 export const unpackRefusal = ([first, second = 0]: Iterable<number>): SealRefusal | undefined => {
   const reason = first === sealedMagic ? reasons[(second & ~notReady) - 1] : undefined

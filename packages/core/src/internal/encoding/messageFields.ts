@@ -19,12 +19,12 @@ const printable = /^[^\s\p{C}]+$/u
 
 // names are checked in every message, so there is a fast path for ASCII names
 const isName = (maxSize: number) =>
-  Schema.makeFilter((text: string) =>
-    (printableAscii.test(text)
+  Schema.makeFilter((text: string) => {
+    const isValid = printableAscii.test(text)
       ? text.length <= maxSize
-      : printable.test(text) && utf8.encode(text).length <= maxSize) ||
-    `a name of 1 to ${maxSize} bytes of UTF-8, without spaces and control characters`
-  )
+      : printable.test(text) && utf8.encode(text).length <= maxSize
+    return isValid || `a name of 1 to ${maxSize} bytes of UTF-8, without spaces and control characters`
+  })
 
 /**
  * The name of a node, which is unique in its cluster: 1 to 128 bytes of UTF-8. White space and control characters are

@@ -10,6 +10,8 @@ const bits = new DataView(new ArrayBuffer(8))
  * IEEE 754 defines their exact results.
  */
 export const ln = (x: number): number => {
+  // Split x into mantissa * 2^exponent, so that ln x = ln mantissa + exponent * ln 2. The high word of a double has
+  // the exponent plus 1023 above its lowest 20 bits. Setting that exponent to 0 leaves a mantissa from 1 to 2.
   bits.setFloat64(0, x)
   const high = bits.getUint32(0)
   let exponent = (high >>> 20) - 1023
@@ -22,6 +24,7 @@ export const ln = (x: number): number => {
   // ln m = 2 artanh((m - 1) / (m + 1)), where the argument is below 0.172
   const s = (mantissa - 1) / (mantissa + 1)
   const square = s * s
+  // artanh s = s + s^3/3 + s^5/5 + ..., whose terms after s^23 are too small to change a double
   let sum = 0
   for (let k = 23; k >= 1; k -= 2) sum = sum * square + 1 / k
   return exponent * Math.LN2 + 2 * s * sum

@@ -36,6 +36,9 @@ import type { Peer } from "../Protocol.ts"
 /** Size of the header, in bytes. */
 export const headerSize = 10
 
+const destinationAt = 2
+const senderAt = 6
+
 /**
  * The reason why a frame, or one of its messages, was dropped:
  *
@@ -90,7 +93,7 @@ const unnamed = 0
 
 /**
  * Returns the sender field for the datagrams of a node. It includes the address, so that two nodes with the same name
- * get different values.
+ * get different values. A hash of 0 becomes 1, because 0 stands for a connection.
  */
 export const senderHash = ({ address, id }: Peer): number => fnv1a(`${id} ${address}`) || 1
 
@@ -101,8 +104,8 @@ export const assemble = (destination: number, messages: ReadonlyArray<Uint8Array
   const frame = new Uint8Array(size)
   frame[0] = magic
   frame[1] = wireVersion.written
-  setUint32(frame, 2, destination)
-  setUint32(frame, 6, sender)
+  setUint32(frame, destinationAt, destination)
+  setUint32(frame, senderAt, sender)
   let offset = headerSize
   for (const message of messages) {
     frame.set(message, offset)
@@ -178,10 +181,10 @@ export const describeForeignVersion = (version: number): string =>
   `Upgrade ${version > wireVersion.newest ? "this node" : "the other node"}, one release after the other`
 
 /** Returns the destination in the header. */
-export const destinationOf = (frame: Uint8Array): number => uint32At(frame, 2)
+export const destinationOf = (frame: Uint8Array): number => uint32At(frame, destinationAt)
 
 /** Returns the sender in the header. */
-export const senderOf = (frame: Uint8Array): number => uint32At(frame, 6)
+export const senderOf = (frame: Uint8Array): number => uint32At(frame, senderAt)
 
 const setUint32 = (frame: Uint8Array, at: number, value: number): void => {
   frame[at] = value >>> 24

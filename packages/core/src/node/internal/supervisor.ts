@@ -55,7 +55,9 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
       cause
     )
     if (supervised.defectsInRow === 1) delays.set(supervised, yield* Schedule.toStepWithSleep(defectRetryPolicy))
-    if (yield* Effect.isSuccess(delays.get(supervised)!(cause))) return inStep(() => restart(supervised))
+    // This step of the policy sleeps for the next delay. It fails if the policy has ended.
+    const mayRestart = yield* Effect.isSuccess(delays.get(supervised)!(cause))
+    if (mayRestart) return inStep(() => restart(supervised))
 
     const text = `the protocol ${name} has failed repeatedly, and its defectRetryPolicy has ended`
     reportProblem(text, { kind: "Defect", severity: "Error", about: name, remedy, isActive: () => true })

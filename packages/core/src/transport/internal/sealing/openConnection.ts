@@ -6,6 +6,7 @@ import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
 import { ByteQueue } from "../../../internal/collections/byteQueue.ts"
+import { closeCodes } from "../../../internal/connections/connectionEnd.ts"
 import type { Connection } from "../../Transport.ts"
 
 export interface OpenConnection extends Pick<Connection, "certifies"> {
@@ -34,7 +35,7 @@ export const read = Effect.fnUntraced(function*({ pull, received }: OpenConnecti
 
 /** Discards the unsent bytes, and closes the connection. */
 export const reset = ({ writer }: OpenConnection): Effect.Effect<void> =>
-  Effect.ignore(writer.write(new Socket.CloseEvent(1006)))
+  Effect.ignore(writer.write(new Socket.CloseEvent(closeCodes.abnormal)))
 
 /** Makes a socket, which closes with the scope of its reader. */
 export const toSocket = (pull: Socket.Reader["pull"], writer: Socket.Writer): Socket.Socket =>
@@ -51,7 +52,13 @@ export const toSocket = (pull: Socket.Reader["pull"], writer: Socket.Writer): So
  * unread bytes.
  */
 export const unread = ({ certifies, pull, received, writer }: OpenConnection, bytes: Uint8Array): Connection => {
-  const batches: Array<NonEmptyReadonlyArray<Uint8Array>> = [[bytes, received.take(received.size)]]
-  const socket = toSocket(Effect.suspend(() => batches.length > 0 ? Effect.succeed(batches.pop()!) : pull), writer)
+  const firstBatch: NonEmptyReadonlyArray<Uint8Array> = [bytes, received.take(received.size)]
+  let nextRead: typeof pull = Effect.succeed(firstBatch)
+  const read = Effect.suspend(() => {
+    const result = nextRead
+    nextRead = pull
+    return result
+  })
+  const socket = toSocket(read, writer)
   return { ...socket, certifies }
 }

@@ -9,6 +9,7 @@ import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import * as Socket from "effect/socket/Socket"
 import type { Address } from "../../../Address.ts"
+import { closeCodes } from "../../../internal/connections/connectionEnd.ts"
 import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import type { Connection } from "../../Transport.ts"
 import type { Key } from "./clusterKeys.ts"
@@ -34,7 +35,9 @@ export const make = Effect.fnUntraced(function*(
 
   const abort = (reason: "BadSeal" | "RemovedKey") => {
     if (failure === undefined) refuse(sealing, reason, peer)
-    failure ??= new Socket.SocketError({ reason: new Socket.SocketCloseError({ code: 1006, closeReason: reason }) })
+    failure ??= new Socket.SocketError({
+      reason: new Socket.SocketCloseError({ code: closeCodes.abnormal, closeReason: reason })
+    })
     return Effect.andThen(reset(inner), Effect.fail(failure))
   }
 

@@ -22,6 +22,7 @@ export interface Sealing {
   readonly mode: typeof modes[number]
   /** Returns 32 secret random bytes. */
   readonly newSecret: Effect.Effect<Uint8Array>
+  /** Gets the refusals. The node passes this function to `listen`, so refusals before that call go unreported. */
   onRefusal: RefusalReceiver | undefined
 }
 
