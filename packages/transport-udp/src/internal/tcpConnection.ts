@@ -34,8 +34,11 @@ type Resume<A> = (result: Effect.Effect<A, Socket.SocketError>) => void
 const failure = (code: number): Failure =>
   Effect.fail(new Socket.SocketError({ reason: new Socket.SocketCloseError({ code }) }))
 
-const closed = failure(1000)
-const broken = failure(1006)
+/** The codes of a `Socket.CloseEvent` for a close and for a reset, as in WebSocket (RFC 6455 §7.4.1). */
+const closeCodes = { normal: 1000, abnormal: 1006 }
+
+const closed = failure(closeCodes.normal)
+const broken = failure(closeCodes.abnormal)
 
 export class TcpConnection implements TcpSocket {
   readonly raw: Net.Socket
@@ -87,7 +90,7 @@ export class TcpConnection implements TcpSocket {
     writer: Effect.succeed({
       write: (chunk) => {
         if (!Socket.isCloseEvent(chunk)) return this.#write([chunk])
-        return Effect.sync(() => chunk.code === 1000 ? this.close() : this.reset())
+        return Effect.sync(() => chunk.code === closeCodes.normal ? this.close() : this.reset())
       },
       writeAll: (chunks) => this.#write(chunks)
     })
