@@ -13,7 +13,7 @@ import { isOperation } from "../../Operation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import type { Timeline } from "../../Timeline.ts"
 import { durationOf } from "../faults/faultExtent.ts"
-import { actions as actionLooks, type Colour, faultColour, type Glyph, kindColour, lookOf } from "./palette.ts"
+import { actions as actionLooks, type Colour, faultColours, type Glyph, kindColour, lookOf } from "./palette.ts"
 import type { Step } from "./steps.ts"
 import { count, many, printable, seconds } from "./text.ts"
 
@@ -695,7 +695,7 @@ class Builder {
       steps: this.steps(timeline.events, actions),
       faults: Array.from(this.faults.values(), ({ at, end, fault }) => ({
         kind: fault._tag,
-        colour: faultColour(fault._tag),
+        colour: faultColours[fault._tag],
         at: round(at),
         end: round(durationOf(fault) === 0 && !isOperation(fault) ? at : end ?? this.end),
         words: shorten(Fault.format(fault)),
