@@ -3,7 +3,7 @@ import type { Address } from "@effect-gossip/core/Address"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { Effect, Layer, type Scope } from "effect"
-import * as Interceptor from "../../packages/testkit/src/internal/interceptor.ts"
+import * as Interceptor from "../../packages/testkit/test/support/interceptor.ts"
 import type * as Wire from "./wire.ts"
 
 /** A message, such as "a → b  ping", or an event, such as "at a   c joined". */

@@ -1,7 +1,7 @@
 /** The attacker has no cluster key. It records all traffic, forges source addresses, and answers probes at its own address. */
 import * as Address from "@effect-gossip/core/Address"
 import { Effect, FiberSet, type Scope } from "effect"
-import * as Interceptor from "../../../packages/testkit/src/internal/interceptor.ts"
+import * as Interceptor from "../../../packages/testkit/test/support/interceptor.ts"
 import * as Wire from "../wire.ts"
 import { clusterHash, connect, connectAs, toRecord } from "./client.ts"
 import { type Cluster, intruder } from "./cluster.ts"

@@ -1,7 +1,7 @@
 import type { Address } from "@effect-gossip/core/Address"
 import { type DatagramReceiver, Transport } from "@effect-gossip/core/Transport"
 import { Effect, Layer } from "effect"
-import * as Interceptor from "../../../packages/testkit/src/internal/interceptor.ts"
+import * as Interceptor from "../../../packages/testkit/test/support/interceptor.ts"
 import { toRecord } from "./client.ts"
 
 export interface Packet {

@@ -3,7 +3,7 @@ import { Transport } from "@effect-gossip/core/Transport"
 import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
-import * as Interceptor from "../../../../testkit/src/internal/interceptor.ts"
+import * as Interceptor from "../../../../testkit/test/support/interceptor.ts"
 import { Carts, fill, keyOf, protocols, run, schemas, size } from "../../support/deploys.ts"
 
 class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}

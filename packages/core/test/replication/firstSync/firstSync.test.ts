@@ -3,7 +3,7 @@ import { Transport } from "@effect-gossip/core/Transport"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"
-import * as Interceptor from "../../../../testkit/src/internal/interceptor.ts"
+import * as Interceptor from "../../../../testkit/test/support/interceptor.ts"
 import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../../support/deploys.ts"
 import { breakProtocol } from "../breaking.ts"
 

@@ -6,12 +6,12 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { assemble } from "../../../core/src/node/internal/frame.ts"
 import * as Fault from "../../src/Fault.ts"
-import * as Interceptor from "../../src/internal/interceptor.ts"
 import { echo, roundTrip } from "../../src/internal/transportSuite/ends.ts"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
 import * as Simulation from "../../src/Simulation.ts"
 import * as VirtualTime from "../../src/VirtualTime.ts"
-import { addressOf } from "./network/fixture.ts"
+import { addressOf } from "../internal/network/fixture.ts"
+import * as Interceptor from "./interceptor.ts"
 
 /** Returns the bytes that a peer receives when an intercepted transport writes `bytes` to a connection. */
 const received = (bytes: ReadonlyArray<number>, rewrite: Interceptor.Rewrite) =>
