@@ -30,30 +30,30 @@ export const hashString = (text: string, seed: number): number => {
 }
 
 class Sfc32 implements Random.Random {
-  private a: number
-  private b: number
-  private c: number
-  private counter = 1
+  #a: number
+  #b: number
+  #c: number
+  #counter = 1
 
   constructor(name: string) {
-    this.a = hashString(name, 0x9e3779b9)
-    this.b = hashString(name, 0x243f6a88)
-    this.c = hashString(name, 0xb7e15162)
-    for (let i = 0; i < 15; i++) this.next()
+    this.#a = hashString(name, 0x9e3779b9)
+    this.#b = hashString(name, 0x243f6a88)
+    this.#c = hashString(name, 0xb7e15162)
+    for (let i = 0; i < 15; i++) this.#next()
   }
 
-  private next(): number {
-    const result = (this.a + this.b + this.counter) | 0
-    this.counter = (this.counter + 1) | 0
-    this.a = this.b ^ (this.b >>> 9)
-    this.b = (this.c + (this.c << 3)) | 0
-    this.c = ((this.c << 21) | (this.c >>> 11)) + result | 0
+  #next(): number {
+    const result = (this.#a + this.#b + this.#counter) | 0
+    this.#counter = (this.#counter + 1) | 0
+    this.#a = this.#b ^ (this.#b >>> 9)
+    this.#b = (this.#c + (this.#c << 3)) | 0
+    this.#c = ((this.#c << 21) | (this.#c >>> 11)) + result | 0
     return result >>> 0
   }
 
   nextDoubleUnsafe(): number {
-    const high = this.next() >>> 5
-    const low = this.next() >>> 6
+    const high = this.#next() >>> 5
+    const low = this.#next() >>> 6
     return (high * 0x4000000 + low) / 0x20000000000000
   }
 

@@ -1,14 +1,14 @@
 /** A 64-bit hash of a sequence of events. The hash distinguishes runs and is not cryptographic. */
 export class TraceHash {
   // two halves of 32 bits, mixed in different ways
-  private a = 0x2545f491
-  private b = 0x1b873593
+  #a = 0x2545f491
+  #b = 0x1b873593
 
   int(value: number): void {
-    const a = Math.imul(this.a ^ value, 0x9e3779b1)
-    this.a = (a << 13) | (a >>> 19)
-    const b = Math.imul((this.b + value) | 0, 0x85ebca77)
-    this.b = b ^ (b >>> 15)
+    const a = Math.imul(this.#a ^ value, 0x9e3779b1)
+    this.#a = (a << 13) | (a >>> 19)
+    const b = Math.imul((this.#b + value) | 0, 0x85ebca77)
+    this.#b = b ^ (b >>> 15)
   }
 
   /** Adds a duration in milliseconds, 0 or more, rounded to microseconds. */
@@ -35,7 +35,7 @@ export class TraceHash {
 
   /** Returns 16 hexadecimal digits. */
   toString(): string {
-    return hex(this.a) + hex(this.b)
+    return hex(this.#a) + hex(this.#b)
   }
 }
 

@@ -34,76 +34,76 @@ export class Endpoint {
   readonly duplication: Random.Random
   readonly reordering: Random.Random
   readonly streams: Random.Random
-  private readonly seed: string
+  readonly #seed: string
   // these objects are created on first use, because most endpoints never need them
-  private corruptionRandom: Random.Random | undefined
-  private spoofingRandom: Random.Random | undefined
-  private lookupsRandom: Random.Random | undefined
-  private queues: LinkQueues | undefined
+  #corruptionRandom: Random.Random | undefined
+  #spoofingRandom: Random.Random | undefined
+  #lookupsRandom: Random.Random | undefined
+  #queues: LinkQueues | undefined
 
   constructor(seed: string, address: Address) {
-    this.seed = `${seed}/${address}`
+    this.#seed = `${seed}/${address}`
     this.hash = SplitRandom.hashString(address, 0)
-    this.latency = this.random("latency")
-    this.loss = this.random("loss")
-    this.duplication = this.random("duplication")
-    this.reordering = this.random("reordering")
-    this.streams = this.random("streams")
+    this.latency = this.#random("latency")
+    this.loss = this.#random("loss")
+    this.duplication = this.#random("duplication")
+    this.reordering = this.#random("reordering")
+    this.streams = this.#random("streams")
   }
 
   get corruption(): Random.Random {
-    this.corruptionRandom ??= this.random("corruption")
-    return this.corruptionRandom
+    this.#corruptionRandom ??= this.#random("corruption")
+    return this.#corruptionRandom
   }
 
   get spoofing(): Random.Random {
-    this.spoofingRandom ??= this.random("spoofing")
-    return this.spoofingRandom
+    this.#spoofingRandom ??= this.#random("spoofing")
+    return this.#spoofingRandom
   }
 
   get lookups(): Random.Random {
-    this.lookupsRandom ??= this.random("lookups")
-    return this.lookupsRandom
+    this.#lookupsRandom ??= this.#random("lookups")
+    return this.#lookupsRandom
   }
 
   queueTo(address: Address, now: number): LinkQueue {
-    this.queues ??= new LinkQueues()
-    return this.queues.to(address, now)
+    this.#queues ??= new LinkQueues()
+    return this.#queues.to(address, now)
   }
 
-  private random(decision: string): Random.Random {
-    return SplitRandom.make(`${this.seed}/${decision}`)
+  #random(decision: string): Random.Random {
+    return SplitRandom.make(`${this.#seed}/${decision}`)
   }
 }
 
 export class Endpoints {
-  private readonly endpoints = new Map<Address, Endpoint>()
-  private readonly seed: string
+  readonly #endpoints = new Map<Address, Endpoint>()
+  readonly #seed: string
 
   constructor(seed: string) {
-    this.seed = seed
+    this.#seed = seed
   }
 
   get(address: Address): Endpoint | undefined {
-    return this.endpoints.get(address)
+    return this.#endpoints.get(address)
   }
 
   getOrMake(address: Address): Endpoint {
-    let endpoint = this.endpoints.get(address)
+    let endpoint = this.#endpoints.get(address)
     if (endpoint === undefined) {
-      endpoint = new Endpoint(this.seed, address)
-      this.endpoints.set(address, endpoint)
+      endpoint = new Endpoint(this.#seed, address)
+      this.#endpoints.set(address, endpoint)
     }
     return endpoint
   }
 
   /** Returns a random one of the addresses that have used the network. Its machine may have lost power since. */
   draw(random: Random.Random): Address {
-    return [...this.endpoints.keys()][Math.floor(random.nextDoubleUnsafe() * this.endpoints.size)]!
+    return [...this.#endpoints.keys()][Math.floor(random.nextDoubleUnsafe() * this.#endpoints.size)]!
   }
 
   /** Returns the hash of an address, without creating an endpoint for it. */
   hashOf(address: Address): number {
-    return this.endpoints.get(address)?.hash ?? SplitRandom.hashString(address, 0)
+    return this.#endpoints.get(address)?.hash ?? SplitRandom.hashString(address, 0)
   }
 }

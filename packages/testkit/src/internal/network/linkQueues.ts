@@ -11,9 +11,9 @@ const day = 86_400_000
 
 /** The send queue of one direction of a link. Times are in milliseconds, bandwidths in bytes per second. */
 export class LinkQueue {
-  private bandwidth = Infinity
-  private busyUntil = 0
-  private datagramsUntil = 0
+  #bandwidth = Infinity
+  #busyUntil = 0
+  #datagramsUntil = 0
 
   /**
    * Adds a datagram to the queue. Returns the time at which it will have been sent, or `undefined` if the queue is
@@ -24,39 +24,39 @@ export class LinkQueue {
    * arrive.
    */
   datagram(now: number, size: number, bandwidth: number, capacity: number): number | undefined {
-    this.setBandwidth(now, bandwidth)
-    const behindStreams = Math.min(this.busyUntil, now + duration(capacity / 2, bandwidth))
-    const start = Math.max(now, this.datagramsUntil, behindStreams)
+    this.#setBandwidth(now, bandwidth)
+    const behindStreams = Math.min(this.#busyUntil, now + duration(capacity / 2, bandwidth))
+    const start = Math.max(now, this.#datagramsUntil, behindStreams)
     const waiting = Math.round((start - now) * bandwidth / 1000)
     if (start > now && waiting + size > capacity) return undefined
-    this.busyUntil = this.append(now, size, bandwidth)
-    this.datagramsUntil = Math.min(start + duration(size, bandwidth), now + day)
-    return this.datagramsUntil
+    this.#busyUntil = this.#append(now, size, bandwidth)
+    this.#datagramsUntil = Math.min(start + duration(size, bandwidth), now + day)
+    return this.#datagramsUntil
   }
 
   /** Adds `size` bytes of a TCP connection to the queue. Returns the time at which they will have been sent. */
   stream(now: number, size: number, bandwidth: number): number {
-    this.setBandwidth(now, bandwidth)
-    this.busyUntil = this.append(now, size, bandwidth)
-    return this.busyUntil
+    this.#setBandwidth(now, bandwidth)
+    this.#busyUntil = this.#append(now, size, bandwidth)
+    return this.#busyUntil
   }
 
   isIdle(now: number): boolean {
-    return this.busyUntil <= now
+    return this.#busyUntil <= now
   }
 
-  private append(now: number, size: number, bandwidth: number): number {
-    return Math.min(Math.max(now, this.busyUntil) + duration(size, bandwidth), now + day)
+  #append(now: number, size: number, bandwidth: number): number {
+    return Math.min(Math.max(now, this.#busyUntil) + duration(size, bandwidth), now + day)
   }
 
   /** Changes the bandwidth. The number of waiting bytes stays the same, so the time to send them changes. */
-  private setBandwidth(now: number, bandwidth: number): void {
-    if (this.bandwidth === bandwidth) return
+  #setBandwidth(now: number, bandwidth: number): void {
+    if (this.#bandwidth === bandwidth) return
     const rescale = (until: number) =>
-      until <= now ? now : now + Math.min((until - now) * (this.bandwidth / bandwidth), day)
-    this.busyUntil = rescale(this.busyUntil)
-    this.datagramsUntil = rescale(this.datagramsUntil)
-    this.bandwidth = bandwidth
+      until <= now ? now : now + Math.min((until - now) * (this.#bandwidth / bandwidth), day)
+    this.#busyUntil = rescale(this.#busyUntil)
+    this.#datagramsUntil = rescale(this.#datagramsUntil)
+    this.#bandwidth = bandwidth
   }
 }
 
@@ -67,26 +67,26 @@ export const minLimit = 64
 
 /** The queues of one sender. Idle queues can be removed, because a new queue behaves like an idle one. */
 export class LinkQueues {
-  private readonly queues = new Map<Address, LinkQueue>()
-  private limit = minLimit
+  readonly #queues = new Map<Address, LinkQueue>()
+  #limit = minLimit
 
   to(address: Address, now: number): LinkQueue {
-    let queue = this.queues.get(address)
+    let queue = this.#queues.get(address)
     if (queue !== undefined) return queue
-    if (this.queues.size >= this.limit) {
-      for (const [address, queue] of this.queues) {
-        if (queue.isIdle(now)) this.queues.delete(address)
+    if (this.#queues.size >= this.#limit) {
+      for (const [address, queue] of this.#queues) {
+        if (queue.isIdle(now)) this.#queues.delete(address)
       }
       // look for idle queues again when the number of queues has doubled, so that adding a queue takes amortized
       // constant time
-      this.limit = Math.max(minLimit, 2 * this.queues.size)
+      this.#limit = Math.max(minLimit, 2 * this.#queues.size)
     }
     queue = new LinkQueue()
-    this.queues.set(address, queue)
+    this.#queues.set(address, queue)
     return queue
   }
 
   get size(): number {
-    return this.queues.size
+    return this.#queues.size
   }
 }

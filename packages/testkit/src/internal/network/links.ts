@@ -103,29 +103,29 @@ export interface Setting {
  * The result for a pair of addresses is cached until a setting changes.
  */
 export class Links {
-  private base: CompiledLink
-  private settings: Array<Setting> = []
+  #base: CompiledLink
+  #settings: Array<Setting> = []
   /** The properties that all links share, or `undefined` if a setting applies only to some links. */
-  private common: CompiledLink | undefined
-  private readonly resolved = new Map<Address, Map<Address, CompiledLink>>()
+  #common: CompiledLink | undefined
+  readonly #resolved = new Map<Address, Map<Address, CompiledLink>>()
   /** Properties for each combination of settings. All links to which the same settings apply share one object. */
-  private readonly combined = new Map<string, CompiledLink>()
+  readonly #combined = new Map<string, CompiledLink>()
 
   constructor(base: CompiledLink) {
-    this.base = base
-    this.common = base
+    this.#base = base
+    this.#common = base
   }
 
   get(from: Address, to: Address): CompiledLink {
-    if (this.common !== undefined) return this.common
-    let links = this.resolved.get(from)
+    if (this.#common !== undefined) return this.#common
+    let links = this.#resolved.get(from)
     if (links === undefined) {
       links = new Map()
-      this.resolved.set(from, links)
+      this.#resolved.set(from, links)
     }
     const known = links.get(to)
     if (known !== undefined) return known
-    const link = this.combine((setting) => LinkSet.includes(setting.links, from, to))
+    const link = this.#combine((setting) => LinkSet.includes(setting.links, from, to))
     // the cache has a limit, because a node may send to any number of addresses, even to unused ones
     if (links.size >= maxCachedLinks) links.clear()
     links.set(to, link)
@@ -133,50 +133,52 @@ export class Links {
   }
 
   setBase(link: CompiledLink): void {
-    this.base = link
-    this.changed()
+    this.#base = link
+    this.#changed()
   }
 
   add(setting: Setting): void {
-    this.settings.push(setting)
-    this.changed()
+    this.#settings.push(setting)
+    this.#changed()
   }
 
   has(setting: Setting): boolean {
-    return this.settings.includes(setting)
+    return this.#settings.includes(setting)
   }
 
   remove(setting: Setting): void {
-    this.settings = this.settings.filter((other) => other !== setting)
-    this.changed()
+    this.#settings = this.#settings.filter((other) => other !== setting)
+    this.#changed()
   }
 
   reset(): void {
-    this.settings = []
-    this.changed()
+    this.#settings = []
+    this.#changed()
   }
 
   /** Returns the number of cached links for a sender. */
   cached(from: Address): number {
-    return this.resolved.get(from)?.size ?? 0
+    return this.#resolved.get(from)?.size ?? 0
   }
 
-  private changed(): void {
-    this.resolved.clear()
-    this.combined.clear()
-    this.common = this.settings.every(({ links }) => LinkSet.isUniversal(links)) ? this.combine(() => true) : undefined
+  #changed(): void {
+    this.#resolved.clear()
+    this.#combined.clear()
+    this.#common = this.#settings.every(({ links }) => LinkSet.isUniversal(links))
+      ? this.#combine(() => true)
+      : undefined
   }
 
-  private combine(applies: (setting: Setting) => boolean): CompiledLink {
+  #combine(applies: (setting: Setting) => boolean): CompiledLink {
     const applying: Array<number> = []
-    for (const [index, setting] of this.settings.entries()) if (applies(setting)) applying.push(index)
-    if (applying.length === 0) return this.base
+    for (const [index, setting] of this.#settings.entries()) if (applies(setting)) applying.push(index)
+    if (applying.length === 0) return this.#base
     const key = applying.join(" ")
-    let link = this.combined.get(key)
+    let link = this.#combined.get(key)
     if (link === undefined) {
-      link = { ...this.base }
-      for (const index of applying) Object.assign(link, this.settings[index]!.properties)
-      this.combined.set(key, link)
+      link = { ...this.#base }
+      for (const index of applying) Object.assign(link, this.#settings[index]!.properties)
+      this.#combined.set(key, link)
     }
     return link
   }

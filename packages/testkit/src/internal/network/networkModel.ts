@@ -40,8 +40,8 @@ export class Network implements MemoryTransport.NetworkModel {
   readonly routes = new Routes()
   readonly total = new MutableCounters()
   readonly timing: Timing
-  private readonly connections = new Set<TcpConnection>()
-  private readonly dropped: Record<DropReason, number> = {
+  readonly #connections = new Set<TcpConnection>()
+  readonly #dropped: Record<DropReason, number> = {
     Loss: 0,
     Partition: 0,
     Crash: 0,
@@ -52,9 +52,9 @@ export class Network implements MemoryTransport.NetworkModel {
     NotReceiving: 0,
     NoSuchAddress: 0
   }
-  private duplicates = 0
-  private corrupted = 0
-  private datagrams = 0
+  #duplicates = 0
+  #corrupted = 0
+  #datagrams = 0
 
   constructor(seed: string, link: CompiledLink, timing: Timing) {
     this.endpoints = new Endpoints(seed)
@@ -67,9 +67,9 @@ export class Network implements MemoryTransport.NetworkModel {
   totals(): Totals {
     return {
       ...this.total,
-      datagramsDuplicated: this.duplicates,
-      datagramsCorrupted: this.corrupted,
-      datagramsDropped: { ...this.dropped }
+      datagramsDuplicated: this.#duplicates,
+      datagramsCorrupted: this.#corrupted,
+      datagramsDropped: { ...this.#dropped }
     }
   }
 
@@ -78,7 +78,7 @@ export class Network implements MemoryTransport.NetworkModel {
   // ---------------------------------------------------------------------------
 
   datagram(packet: MemoryTransport.Packet, destination: Address, deliver: Deliver): void {
-    const id = this.datagrams++
+    const id = this.#datagrams++
     const from = packet.from
     const { problem, source: trueSource, target } = this.routes.datagram(from, destination, this.timing.now())
     const to = target ?? destination
@@ -104,12 +104,12 @@ export class Network implements MemoryTransport.NetworkModel {
       : undefined
     const delay = isHeldUp ? latency + link.delay(endpoint.reordering) : latency
     const barrier = this.partitions.between(from, to)
-    if (barrier !== undefined) return this.drop(id, endpoint, from, to, barrier)
-    if (problem !== undefined) return this.drop(id, endpoint, from, to, problem)
-    if (link.blocksUdp) return this.drop(id, endpoint, from, to, "Blocked")
-    if (size > link.mtu) return this.drop(id, endpoint, from, to, "TooBig")
-    const wait = this.datagramQueueTime(link, endpoint, to, size)
-    if (wait === undefined) return this.drop(id, endpoint, from, to, "LinkFull")
+    if (barrier !== undefined) return this.#drop(id, endpoint, from, to, barrier)
+    if (problem !== undefined) return this.#drop(id, endpoint, from, to, problem)
+    if (link.blocksUdp) return this.#drop(id, endpoint, from, to, "Blocked")
+    if (size > link.mtu) return this.#drop(id, endpoint, from, to, "TooBig")
+    const wait = this.#datagramQueueTime(link, endpoint, to, size)
+    if (wait === undefined) return this.#drop(id, endpoint, from, to, "LinkFull")
     const isSpoofed = link.spoofing > 0 && endpoint.spoofing.nextDoubleUnsafe() < link.spoofing
     const source = isSpoofed ? this.endpoints.draw(endpoint.spoofing) : trueSource
     let arriving = source === from ? packet : { from: source, payload: packet.payload }
@@ -117,7 +117,7 @@ export class Network implements MemoryTransport.NetworkModel {
     // its duplicate still arrives.
     if (flips !== undefined && size > 0 && (isDuplicated || !isLost)) {
       arriving = { from: source, payload: flipBits(packet.payload, flips) }
-      this.corrupted++
+      this.#corrupted++
       this.trace.record(codes.corrupted, id, endpoint.hash, to)
       this.trace.hash.bytes(arriving.payload)
       if (this.trace.isObserved) {
@@ -125,24 +125,24 @@ export class Network implements MemoryTransport.NetworkModel {
       }
     }
     if (isDuplicated) {
-      this.duplicates++
+      this.#duplicates++
       this.trace.record(codes.duplicated, id, endpoint.hash, to)
       if (this.trace.isObserved) this.trace.emit({ _tag: "DatagramDuplicated", at: this.trace.at(), id, from, to })
       const copy: MemoryTransport.Packet = { from: source, payload: arriving.payload.slice() }
-      this.carry(id, endpoint, from, copy, to, sum(wait, link.latency(endpoint.duplication)), deliver)
+      this.#carry(id, endpoint, from, copy, to, sum(wait, link.latency(endpoint.duplication)), deliver)
     }
-    if (isLost) return this.drop(id, endpoint, from, to, "Loss")
-    this.carry(id, endpoint, from, arriving, to, sum(wait, delay), deliver)
+    if (isLost) return this.#drop(id, endpoint, from, to, "Loss")
+    this.#carry(id, endpoint, from, arriving, to, sum(wait, delay), deliver)
   }
 
-  private datagramQueueTime(link: CompiledLink, endpoint: Endpoint, to: Address, size: number): number | undefined {
+  #datagramQueueTime(link: CompiledLink, endpoint: Endpoint, to: Address, size: number): number | undefined {
     if (link.bandwidth === Infinity) return 0
     const now = this.timing.now()
     const leaves = endpoint.queueTo(to, now).datagram(now, size, link.bandwidth, link.queue)
     return leaves === undefined ? undefined : leaves - now
   }
 
-  private carry(
+  #carry(
     id: number,
     endpoint: Endpoint,
     from: Address,
@@ -151,10 +151,10 @@ export class Network implements MemoryTransport.NetworkModel {
     delay: number,
     deliver: Deliver
   ): void {
-    this.timing.schedule(delay, () => this.arrive(id, endpoint, from, packet, to, deliver))
+    this.timing.schedule(delay, () => this.#arrive(id, endpoint, from, packet, to, deliver))
   }
 
-  private arrive(
+  #arrive(
     id: number,
     endpoint: Endpoint,
     from: Address,
@@ -163,10 +163,10 @@ export class Network implements MemoryTransport.NetworkModel {
     deliver: Deliver
   ): void {
     const barrier = this.partitions.between(from, to)
-    if (barrier !== undefined) return this.drop(id, endpoint, from, to, barrier)
+    if (barrier !== undefined) return this.#drop(id, endpoint, from, to, barrier)
     const size = packet.payload.length
     const arrival = deliver(packet, to)
-    if (arrival !== "Received") return this.drop(id, endpoint, from, to, arrival)
+    if (arrival !== "Received") return this.#drop(id, endpoint, from, to, arrival)
     const receiver = this.endpoints.getOrMake(to)
     receiver.counters.datagramsReceived++
     receiver.counters.datagramBytesReceived += size
@@ -176,8 +176,8 @@ export class Network implements MemoryTransport.NetworkModel {
     if (this.trace.isObserved) this.trace.emit({ _tag: "DatagramDelivered", at: this.trace.at(), id, from, to })
   }
 
-  private drop(id: number, endpoint: Endpoint, from: Address, to: Address, reason: DropReason): void {
-    this.dropped[reason]++
+  #drop(id: number, endpoint: Endpoint, from: Address, to: Address, reason: DropReason): void {
+    this.#dropped[reason]++
     this.trace.record(codes.drops[reason], id, endpoint.hash, to)
     if (this.trace.isObserved) {
       this.trace.emit({ _tag: "DatagramDropped", at: this.trace.at(), id, from, to, reason })
@@ -189,14 +189,14 @@ export class Network implements MemoryTransport.NetworkModel {
   // ---------------------------------------------------------------------------
 
   connect(dial: MemoryTransport.Dial): MemoryTransport.Wire {
-    const connection: TcpConnection = new TcpConnection(this, dial, () => this.connections.delete(connection))
-    this.connections.add(connection)
+    const connection: TcpConnection = new TcpConnection(this, dial, () => this.#connections.delete(connection))
+    this.#connections.add(connection)
     return connection.caller
   }
 
   /** Resets the established connections on these links, and returns their number. */
   resetConnections(links: LinkSet.LinkSet): number {
-    const selected = Array.from(this.connections).filter(({ dial, roundTrip }) =>
+    const selected = Array.from(this.#connections).filter(({ dial, roundTrip }) =>
       roundTrip !== undefined && LinkSet.includes(links, dial.from, dial.to)
     )
     for (const connection of selected) connection.end("Reset")

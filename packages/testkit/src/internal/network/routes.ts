@@ -49,26 +49,26 @@ export class Routes {
    * The addresses of each transport, by its identity. Transports whose identity is also their only address are left
    * out.
    */
-  private readonly visible = new Map<Address, ReadonlyArray<Address>>()
+  readonly #visible = new Map<Address, ReadonlyArray<Address>>()
   /** The reverse of `visible`: maps each of its addresses to the identity of the transport. */
-  private readonly owners = new Map<Address, Address>()
-  private readonly nats = new Map<Address, Nat>()
+  readonly #owners = new Map<Address, Address>()
+  readonly #nats = new Map<Address, Nat>()
   /** All NATs, oldest first. If a transport has several, only the latest one applies. */
-  private readonly added: Array<readonly [identity: Address, nat: Nat]> = []
+  readonly #added: Array<readonly [identity: Address, nat: Nat]> = []
   /** Maps the outside address of each NAT to the identity of the transport behind it. */
-  private readonly insides = new Map<Address, Address>()
+  readonly #insides = new Map<Address, Address>()
 
   /** Sets the addresses of a transport. */
   open(identity: Address, addresses: ReadonlyArray<Address>): void {
     this.close(identity)
     if (addresses.length === 1 && addresses[0] === identity) return
-    this.visible.set(identity, addresses)
-    for (const address of addresses) this.owners.set(address, identity)
+    this.#visible.set(identity, addresses)
+    for (const address of addresses) this.#owners.set(address, identity)
   }
 
   close(identity: Address): void {
-    for (const address of this.visible.get(identity) ?? []) this.owners.delete(address)
-    this.visible.delete(identity)
+    for (const address of this.#visible.get(identity) ?? []) this.#owners.delete(address)
+    this.#visible.delete(identity)
   }
 
   /**
@@ -76,7 +76,7 @@ export class Routes {
    * not list the address: it is unknown, or it is both the identity and the only address of a transport.
    */
   ownerOf(address: Address): Address | undefined {
-    return this.owners.get(address)
+    return this.#owners.get(address)
   }
 
   /**
@@ -85,12 +85,12 @@ export class Routes {
    * unknown address is returned unchanged.
    */
   identityOf(address: Address): Address | undefined {
-    return this.owners.get(address) ?? (this.visible.has(address) ? undefined : address)
+    return this.#owners.get(address) ?? (this.#visible.has(address) ? undefined : address)
   }
 
   /** Whether a transport has an address of the same family as `to`. */
   reaches(identity: Address, to: Address): boolean {
-    return this.addressesOf(identity).some((own) => isSameFamily(own, to))
+    return this.#addressesOf(identity).some((own) => isSameFamily(own, to))
   }
 
   /**
@@ -99,22 +99,22 @@ export class Routes {
    */
   addNat(identity: Address, outside: Address, isReachable: boolean): () => boolean {
     const entry = [identity, { outside, isReachable, contacts: new Map<Address, number>() }] as const
-    this.added.push(entry)
-    this.useNats()
+    this.#added.push(entry)
+    this.#useNats()
     return () => {
-      const index = this.added.indexOf(entry)
+      const index = this.#added.indexOf(entry)
       if (index < 0) return false
-      this.added.splice(index, 1)
-      this.useNats()
+      this.#added.splice(index, 1)
+      this.#useNats()
       return true
     }
   }
 
-  private useNats(): void {
-    this.nats.clear()
-    this.insides.clear()
-    for (const [identity, nat] of this.added) this.nats.set(identity, nat)
-    for (const [identity, nat] of this.nats) this.insides.set(nat.outside, identity)
+  #useNats(): void {
+    this.#nats.clear()
+    this.#insides.clear()
+    for (const [identity, nat] of this.#added) this.#nats.set(identity, nat)
+    for (const [identity, nat] of this.#nats) this.#insides.set(nat.outside, identity)
   }
 
   /**
@@ -122,20 +122,20 @@ export class Routes {
    * {@link natTimeout}.
    */
   datagram(from: Address, to: Address, now: number): Route {
-    if (this.nats.size === 0 && this.owners.size === 0) return { source: from, target: to, problem: undefined }
-    this.nats.get(from)?.contacts.set(to, now)
-    const source = this.sourceOf(from, to)
-    const inside = this.insides.get(to)
+    if (this.#nats.size === 0 && this.#owners.size === 0) return { source: from, target: to, problem: undefined }
+    this.#nats.get(from)?.contacts.set(to, now)
+    const source = this.#sourceOf(from, to)
+    const inside = this.#insides.get(to)
     const target = inside ?? this.identityOf(to)
     if (target === undefined) return { source, target, problem: "NoSuchAddress" }
-    const contact = this.nats.get(target)?.contacts.get(source) ?? -Infinity
+    const contact = this.#nats.get(target)?.contacts.get(source) ?? -Infinity
     const isAdmitted = inside === undefined ? this.admits(target) : now - contact <= natTimeout
     return isAdmitted ? { source, target, problem: undefined } : { source, target: undefined, problem: "Nat" }
   }
 
   /** Whether peers can start an exchange with a transport. This is false behind a NAT that accepts only replies. */
   admits(identity: Address): boolean {
-    return this.nats.get(identity)?.isReachable !== false
+    return this.#nats.get(identity)?.isReachable !== false
   }
 
   /**
@@ -145,21 +145,21 @@ export class Routes {
    */
   callerOf(end: Address, to: Address): Address {
     const { host, port } = Address.parts(end)
-    for (const identity of [...this.nats.keys(), ...this.visible.keys()]) {
+    for (const identity of [...this.#nats.keys(), ...this.#visible.keys()]) {
       if (Address.parts(identity).host !== host) continue
-      return Address.makeUnsafe({ host: Address.parts(this.sourceOf(identity, to)).host, port })
+      return Address.makeUnsafe({ host: Address.parts(this.#sourceOf(identity, to)).host, port })
     }
     return end
   }
 
-  private sourceOf(from: Address, to: Address): Address {
-    const nat = this.nats.get(from)
+  #sourceOf(from: Address, to: Address): Address {
+    const nat = this.#nats.get(from)
     if (nat !== undefined) return nat.outside
-    const own = this.addressesOf(from)
+    const own = this.#addressesOf(from)
     return own.find((address) => isSameFamily(address, to)) ?? own[0]!
   }
 
-  private addressesOf(identity: Address): ReadonlyArray<Address> {
-    return this.visible.get(identity) ?? [identity]
+  #addressesOf(identity: Address): ReadonlyArray<Address> {
+    return this.#visible.get(identity) ?? [identity]
   }
 }

@@ -68,167 +68,167 @@ interface Flight extends Readonly<Range> {
 type Timer = ReturnType<Timing["schedule"]>
 
 export class TcpFlow {
-  private readonly path: Path
-  private readonly timing: Timing
-  private isStopped = false
+  readonly #path: Path
+  readonly #timing: Timing
+  #isStopped = false
 
   // positions in the stream
-  private written = 0
-  private sent = 0
-  private acknowledged = 0
-  private received = 0
+  #written = 0
+  #sent = 0
+  #acknowledged = 0
+  #received = 0
   /** Ranges that have arrived after a gap. */
-  private readonly early: Array<Range> = []
+  readonly #early: Array<Range> = []
 
-  private readonly flights: Array<Flight> = []
-  private lost: Array<Range> = []
-  private flightCount = 0
-  private inFlight = 0
-  private mostInFlight = 0
-  private window = initialWindow
-  private threshold = Infinity
+  readonly #flights: Array<Flight> = []
+  #lost: Array<Range> = []
+  #flightCount = 0
+  #inFlight = 0
+  #mostInFlight = 0
+  #window = initialWindow
+  #threshold = Infinity
   /**
    * The number of the first flight that was sent after the last reduction of the congestion window. Flights with lower
    * numbers no longer change the window. For example, if three flights in a row are lost, the first loss reduces the
    * window, and the other two do not.
    */
-  private recoveryEnd = 0
+  #recoveryEnd = 0
 
-  private roundTrip: number
-  private variation: number
+  #roundTrip: number
+  #variation: number
   /** The number of probes since the last acknowledgement. At 2 or more, a retransmission timeout has occurred. */
-  private probes = 0
-  private probeTimer: Timer | undefined
-  private nextAt = 0
-  private queueTimer: Timer | undefined
+  #probes = 0
+  #probeTimer: Timer | undefined
+  #nextAt = 0
+  #queueTimer: Timer | undefined
 
   /** @param roundTrip the duration of the handshake */
   constructor(path: Path, timing: Timing, roundTrip: number) {
-    this.path = path
-    this.timing = timing
-    this.roundTrip = roundTrip
-    this.variation = roundTrip / 2
+    this.#path = path
+    this.#timing = timing
+    this.#roundTrip = roundTrip
+    this.#variation = roundTrip / 2
   }
 
   write(count: number): void {
-    this.written += count
-    this.sendAll()
+    this.#written += count
+    this.#sendAll()
   }
 
   /** Sends nothing more. Flights that are in transit still arrive. */
   stop(): void {
-    this.isStopped = true
-    this.probeTimer?.cancel()
-    this.queueTimer?.cancel()
+    this.#isStopped = true
+    this.#probeTimer?.cancel()
+    this.#queueTimer?.cancel()
   }
 
-  private sendAll(): void {
-    if (this.isStopped) return
+  #sendAll(): void {
+    if (this.#isStopped) return
     // The second probe stands for a retransmission timeout. From then on, send only probes until the peer answers.
-    while (this.probes < 2 && this.queueTimer === undefined) {
-      const range = this.lost[0] ?? { start: this.sent, end: this.written }
-      const space = Math.ceil((this.window - this.inFlight) / segmentSize) * segmentSize
-      if (space <= 0 || range.start === range.end || this.waitForQueue()) break
-      const flight = this.send(range.start, Math.min(space, range.end - range.start))
-      this.flights.push(flight)
-      this.inFlight += flight.end - flight.start
-      this.sent = Math.max(this.sent, flight.end)
+    while (this.#probes < 2 && this.#queueTimer === undefined) {
+      const range = this.#lost[0] ?? { start: this.#sent, end: this.#written }
+      const space = Math.ceil((this.#window - this.#inFlight) / segmentSize) * segmentSize
+      if (space <= 0 || range.start === range.end || this.#waitForQueue()) break
+      const flight = this.#send(range.start, Math.min(space, range.end - range.start))
+      this.#flights.push(flight)
+      this.#inFlight += flight.end - flight.start
+      this.#sent = Math.max(this.#sent, flight.end)
       range.start = flight.end
-      if (range.start === range.end) this.lost.shift()
+      if (range.start === range.end) this.#lost.shift()
     }
-    this.mostInFlight = Math.max(this.mostInFlight, this.inFlight)
-    if (this.probes === 0) this.scheduleProbe()
+    this.#mostInFlight = Math.max(this.#mostInFlight, this.#inFlight)
+    if (this.#probes === 0) this.#scheduleProbe()
   }
 
-  private waitForQueue(): boolean {
-    const wait = this.nextAt - this.timing.now()
+  #waitForQueue(): boolean {
+    const wait = this.#nextAt - this.#timing.now()
     if (wait <= 0) return false
-    this.queueTimer = this.timing.schedule(wait, () => {
-      this.queueTimer = undefined
-      this.nextAt = 0
-      this.sendAll()
+    this.#queueTimer = this.#timing.schedule(wait, () => {
+      this.#queueTimer = undefined
+      this.#nextAt = 0
+      this.#sendAll()
     })
     return true
   }
 
-  private send(start: number, count: number): Flight {
-    const [size, isLost] = this.path.draw(count)
-    const sentAt = this.timing.now()
-    const flight = { start, end: start + size, number: this.flightCount++, leavesAt: 0, hasArrived: false }
-    const { leavesAt, nextAt } = this.path.send(size, isLost ? undefined : () => this.arrive(flight, sentAt))
+  #send(start: number, count: number): Flight {
+    const [size, isLost] = this.#path.draw(count)
+    const sentAt = this.#timing.now()
+    const flight = { start, end: start + size, number: this.#flightCount++, leavesAt: 0, hasArrived: false }
+    const { leavesAt, nextAt } = this.#path.send(size, isLost ? undefined : () => this.#arrive(flight, sentAt))
     flight.leavesAt = leavesAt
-    this.nextAt = nextAt
+    this.#nextAt = nextAt
     return flight
   }
 
-  private arrive(flight: Flight, sentAt: number): void {
+  #arrive(flight: Flight, sentAt: number): void {
     flight.hasArrived = true
-    const { early } = this
+    const early = this.#early
     early.splice(early.findLastIndex(({ start }) => start <= flight.start) + 1, 0, flight)
-    while (early.length > 0 && early[0]!.start <= this.received) {
-      this.received = Math.max(this.received, early.shift()!.end)
+    while (early.length > 0 && early[0]!.start <= this.#received) {
+      this.#received = Math.max(this.#received, early.shift()!.end)
     }
-    const position = this.received
-    this.path.deliver(position)
-    if (!this.isStopped) this.path.acknowledge(() => this.onAcknowledged(flight, position, sentAt))
+    const position = this.#received
+    this.#path.deliver(position)
+    if (!this.#isStopped) this.#path.acknowledge(() => this.#onAcknowledged(flight, position, sentAt))
   }
 
   /**
    * Handles the acknowledgement of a flight. Flights arrive in order, so each earlier flight that has not arrived is
    * lost and must be sent again (RACK, RFC 8985).
    */
-  private onAcknowledged({ number }: Flight, position: number, sentAt: number): void {
+  #onAcknowledged({ number }: Flight, position: number, sentAt: number): void {
     // Update the smoothed round-trip time and its variation, as in RFC 6298.
-    const error = this.timing.now() - sentAt - this.roundTrip
-    this.variation += (Math.abs(error) - this.variation) / 4
-    this.roundTrip += error / 8
+    const error = this.#timing.now() - sentAt - this.#roundTrip
+    this.#variation += (Math.abs(error) - this.#variation) / 4
+    this.#roundTrip += error / 8
 
-    while (this.flights.length > 0 && this.flights[0]!.number <= number) {
-      const flight = this.flights.shift()!
+    while (this.#flights.length > 0 && this.#flights[0]!.number <= number) {
+      const flight = this.#flights.shift()!
       const { end, start } = flight
-      this.inFlight -= end - start
-      if (!flight.hasArrived) this.lost.push({ start, end })
-      if (flight.number < this.recoveryEnd) continue
-      if (flight.hasArrived) this.growWindow(end - start)
-      else this.reduceWindow()
+      this.#inFlight -= end - start
+      if (!flight.hasArrived) this.#lost.push({ start, end })
+      if (flight.number < this.#recoveryEnd) continue
+      if (flight.hasArrived) this.#growWindow(end - start)
+      else this.#reduceWindow()
     }
-    this.acknowledged = Math.max(this.acknowledged, position)
-    for (const range of this.lost) range.start = Math.max(range.start, this.acknowledged)
-    this.lost = this.lost.filter(({ end, start }) => start < end)
-    this.probes = 0
-    this.sendAll()
+    this.#acknowledged = Math.max(this.#acknowledged, position)
+    for (const range of this.#lost) range.start = Math.max(range.start, this.#acknowledged)
+    this.#lost = this.#lost.filter(({ end, start }) => start < end)
+    this.#probes = 0
+    this.#sendAll()
   }
 
-  private growWindow(count: number): void {
-    const step = this.window < this.threshold ? count : segmentSize * count / this.window
+  #growWindow(count: number): void {
+    const step = this.#window < this.#threshold ? count : segmentSize * count / this.#window
     // Limit the growth to twice the peak number of unacknowledged bytes, so that an unused window does not grow.
-    this.window = Math.max(this.window, Math.min(this.window + step, 2 * this.mostInFlight))
+    this.#window = Math.max(this.#window, Math.min(this.#window + step, 2 * this.#mostInFlight))
   }
 
-  private reduceWindow(): void {
-    this.threshold = Math.max(minWindow, decrease * this.window)
-    this.window = this.probes < 2 ? this.threshold : minWindow
-    this.recoveryEnd = this.flightCount
+  #reduceWindow(): void {
+    this.#threshold = Math.max(minWindow, decrease * this.#window)
+    this.#window = this.#probes < 2 ? this.#threshold : minWindow
+    this.#recoveryEnd = this.#flightCount
   }
 
-  private scheduleProbe(): void {
-    this.probeTimer?.cancel()
-    this.probeTimer = undefined
-    const oldest = this.flights[0]
+  #scheduleProbe(): void {
+    this.#probeTimer?.cancel()
+    this.#probeTimer = undefined
+    const oldest = this.#flights[0]
     if (oldest === undefined) return
-    const timeout = this.roundTrip + Math.max(minTimeout, 4 * this.variation)
+    const timeout = this.#roundTrip + Math.max(minTimeout, 4 * this.#variation)
     // Wait longer if only one segment is unacknowledged, because a real peer may delay the acknowledgement of a single
     // segment.
-    const isSingle = this.flights.length === 1 && this.inFlight <= segmentSize
+    const isSingle = this.#flights.length === 1 && this.#inFlight <= segmentSize
     const ackDelay = isSingle ? minTimeout : 2
-    const queued = oldest.leavesAt - this.timing.now()
-    const delay = this.probes === 0
-      ? Math.min(Math.max(0, queued) + 2 * this.roundTrip + ackDelay, queued + timeout)
-      : Math.min(timeout * (1 << this.probes - 1), maxTimeout)
-    this.probeTimer = this.timing.schedule(Math.max(0, delay), () => {
-      if (this.probes++ > maxRetries) return this.path.timeOut()
-      this.send(oldest.start, Math.min(segmentSize, oldest.end - oldest.start))
-      this.scheduleProbe()
+    const queued = oldest.leavesAt - this.#timing.now()
+    const delay = this.#probes === 0
+      ? Math.min(Math.max(0, queued) + 2 * this.#roundTrip + ackDelay, queued + timeout)
+      : Math.min(timeout * (1 << this.#probes - 1), maxTimeout)
+    this.#probeTimer = this.#timing.schedule(Math.max(0, delay), () => {
+      if (this.#probes++ > maxRetries) return this.#path.timeOut()
+      this.#send(oldest.start, Math.min(segmentSize, oldest.end - oldest.start))
+      this.#scheduleProbe()
     })
   }
 }

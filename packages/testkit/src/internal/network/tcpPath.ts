@@ -33,42 +33,42 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   readonly from: Address
   readonly to: Address
   readonly sender: Endpoint
-  private readonly network: TcpNetwork
-  private readonly callee: Address
-  private readonly inTransit: Array<() => void> = []
-  private lastArrival = 0
+  readonly #network: TcpNetwork
+  readonly #callee: Address
+  readonly #inTransit: Array<() => void> = []
+  #lastArrival = 0
   /**
    * Whether the next segment is lost, if `draw` has already decided that. For example, if the random results for three
    * segments are "arrives, arrives, lost", the first two form a flight, and "lost" is kept here for the next flight.
    */
-  private nextIsLost: boolean | undefined
+  #nextIsLost: boolean | undefined
 
   constructor(network: TcpNetwork, from: Address, to: Address, callee: Address) {
-    this.network = network
+    this.#network = network
     this.from = from
     this.to = to
-    this.callee = callee
+    this.#callee = callee
     this.sender = network.endpoints.getOrMake(from)
   }
 
   count(counter: keyof Counters, amount: number): void {
     this.sender.counters[counter] += amount
-    this.network.total[counter] += amount
+    this.#network.total[counter] += amount
   }
 
   latency(): number {
-    return this.link.latency(this.sender.streams)
+    return this.#link.latency(this.sender.streams)
   }
 
   draw(count: number): readonly [size: number, isLost: boolean] {
-    const { bandwidth, loss } = this.link
+    const { bandwidth, loss } = this.#link
     const limit = Math.min(count, Math.max(1, Math.floor(bandwidth * maxFlightTime / segmentSize)) * segmentSize)
     if (loss === 0) return [limit, false]
-    const isLost = this.nextIsLost ?? this.drawLoss()
-    this.nextIsLost = undefined
+    const isLost = this.#nextIsLost ?? this.#drawLoss()
+    this.#nextIsLost = undefined
     for (let size = segmentSize; size < limit; size += segmentSize) {
-      if (this.drawLoss() === isLost) continue
-      this.nextIsLost = !isLost
+      if (this.#drawLoss() === isLost) continue
+      this.#nextIsLost = !isLost
       return [size, isLost]
     }
     return [limit, isLost]
@@ -82,52 +82,52 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
    * turns as space becomes free.
    */
   send(size: number, arrive: (() => void) | undefined): ReturnType<Path["send"]> {
-    const { bandwidth, queue } = this.link
-    const now = this.network.timing.now()
+    const { bandwidth, queue } = this.#link
+    const now = this.#network.timing.now()
     const isLimited = bandwidth !== Infinity
     const leavesAt = isLimited ? this.sender.queueTo(this.to, now).stream(now, size, bandwidth) : now
-    if (arrive !== undefined && !this.isCut()) {
-      this.lastArrival = Math.max(this.lastArrival, leavesAt + this.latency())
+    if (arrive !== undefined && !this.#isCut()) {
+      this.#lastArrival = Math.max(this.#lastArrival, leavesAt + this.latency())
       // Rounding can make the timer of a later packet fire first. To keep the packets in order, each timer delivers the
       // oldest packet in `inTransit`, which need not be the packet for which the timer was set.
-      this.inTransit.push(arrive)
-      this.network.timing.schedule(Math.round((this.lastArrival - now) * 1000) / 1000, this.arriveNext)
+      this.#inTransit.push(arrive)
+      this.#network.timing.schedule(Math.round((this.#lastArrival - now) * 1000) / 1000, this.#arriveNext)
     }
     return { leavesAt, nextAt: isLimited ? leavesAt - 1000 * (queue / 2) / bandwidth : now }
   }
 
   /** Sends a packet without payload, which can be lost. */
   signal(arrive: () => void): void {
-    if (!this.drawLoss()) this.send(0, arrive)
+    if (!this.#drawLoss()) this.send(0, arrive)
   }
 
   /** Calls `onReset` after a round trip if a firewall currently answers TCP packets on this link with a reset. */
   ifRejected(onReset: () => void): void {
-    if (!this.link.rejectsTcp || this.isSilent() || this.drawLoss()) return
-    this.network.timing.schedule(2 * this.latency(), onReset)
+    if (!this.#link.rejectsTcp || this.#isSilent() || this.#drawLoss()) return
+    this.#network.timing.schedule(2 * this.latency(), onReset)
   }
 
-  private readonly arriveNext = (): void => {
-    const arrive = this.inTransit.shift()!
-    if (!this.isCut()) arrive()
+  readonly #arriveNext = (): void => {
+    const arrive = this.#inTransit.shift()!
+    if (!this.#isCut()) arrive()
   }
 
-  private get link(): CompiledLink {
-    return this.network.links.get(this.from, this.to)
+  get #link(): CompiledLink {
+    return this.#network.links.get(this.from, this.to)
   }
 
-  private drawLoss(): boolean {
-    const { loss } = this.link
+  #drawLoss(): boolean {
+    const { loss } = this.#link
     return loss > 0 && this.sender.streams.nextDoubleUnsafe() < loss
   }
 
-  private isCut(): boolean {
-    return this.link.rejectsTcp || this.isSilent()
+  #isCut(): boolean {
+    return this.#link.rejectsTcp || this.#isSilent()
   }
 
   /** Whether packets are dropped without any answer, because of a firewall, a NAT, a partition or a crash. */
-  private isSilent(): boolean {
-    const { partitions, routes } = this.network
-    return this.link.blocksTcp || !routes.admits(this.callee) || partitions.between(this.from, this.to) !== undefined
+  #isSilent(): boolean {
+    const { partitions, routes } = this.#network
+    return this.#link.blocksTcp || !routes.admits(this.#callee) || partitions.between(this.from, this.to) !== undefined
   }
 }

@@ -46,19 +46,19 @@ export const codes: {
 export class NetworkTrace {
   readonly hash = new TraceHash()
   readonly observers = new Observers<Event>()
-  private readonly timing: Timing
-  private readonly start: number
-  private readonly endpoints: Endpoints
+  readonly #timing: Timing
+  readonly #start: number
+  readonly #endpoints: Endpoints
 
   constructor(timing: Timing, endpoints: Endpoints) {
-    this.timing = timing
-    this.start = timing.now()
-    this.endpoints = endpoints
+    this.#timing = timing
+    this.#start = timing.now()
+    this.#endpoints = endpoints
   }
 
   /** Milliseconds since the network was created. */
   at(): number {
-    return this.timing.now() - this.start
+    return this.#timing.now() - this.#start
   }
 
   /** Whether there are observers. Without observers, the network creates no event objects. */
@@ -73,7 +73,7 @@ export class NetworkTrace {
     hash.millis(this.at())
     hash.int(id)
     hash.int(from)
-    hash.int(this.endpoints.hashOf(to))
+    hash.int(this.#endpoints.hashOf(to))
   }
 
   /** Passes an event to the observers. */
@@ -93,7 +93,7 @@ export class NetworkTrace {
   lookedUp(from: Address, answer: string): void {
     this.hash.int(codes.lookup)
     this.hash.millis(this.at())
-    this.hash.int(this.endpoints.hashOf(from))
+    this.hash.int(this.#endpoints.hashOf(from))
     this.hash.text(answer)
   }
 }

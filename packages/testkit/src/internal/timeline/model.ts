@@ -230,13 +230,13 @@ const describeCrash = ({ isKilled, node }: Extract<SimulationEvent, { readonly _
 /** Stores each value once and returns its index. */
 class Interned<A> {
   readonly values: Array<A> = []
-  private readonly indexes = new Map<string, number>()
+  readonly #indexes = new Map<string, number>()
 
   add(key: string, value: () => A): number {
-    let index = this.indexes.get(key)
+    let index = this.#indexes.get(key)
     if (index === undefined) {
       index = this.values.push(value()) - 1
-      this.indexes.set(key, index)
+      this.#indexes.set(key, index)
     }
     return index
   }
@@ -302,7 +302,7 @@ class Builder {
     for (const { at } of timeline.events) end = Math.max(end, at)
     this.end = round(Math.max(end, 1))
     for (const node of timeline.nodes) {
-      const index = this.addLane(shorten(node.name), node.address, false)
+      const index = this.#addLane(shorten(node.name), node.address, false)
       this.laneOfName.set(node.name, index)
       this.laneOfAddress.set(node.address, index)
     }
@@ -312,30 +312,30 @@ class Builder {
       if (event._tag !== "NodeStarted") continue
       started.add(event.node)
       // Add a lane if the node is not in `timeline.nodes`, because it has joined later.
-      const lane = this.laneOfName.get(event.node) ?? this.addLane(shorten(event.node), event.address, false)
+      const lane = this.laneOfName.get(event.node) ?? this.#addLane(shorten(event.node), event.address, false)
       this.laneOfName.set(event.node, lane)
       this.laneOfAddress.set(event.address, lane)
       if (event.id !== undefined && !this.laneOfName.has(event.id)) this.laneOfName.set(event.id, lane)
       if (event.life === 1 && event.advertised !== undefined) this.lanes[lane]!.address = event.advertised
     }
     for (const node of timeline.nodes) {
-      if (!started.has(node.name)) this.begin(this.laneOfName.get(node.name)!, 0)
+      if (!started.has(node.name)) this.#begin(this.laneOfName.get(node.name)!, 0)
     }
   }
 
-  private addLane(name: string, address: string, isUnknown: boolean): number {
+  #addLane(name: string, address: string, isUnknown: boolean): number {
     const fresh = { name, address: printable(address), isUnknown, lives: [], pauses: [], isRunning: false, active: 0 }
     return this.lanes.push(fresh) - 1
   }
 
-  private begin(lane: number, at: number): void {
+  #begin(lane: number, at: number): void {
     const node = this.lanes[lane]!
-    this.cease(lane, at)
+    this.#cease(lane, at)
     node.lives.push({ from: at, to: Infinity, leaves: Infinity })
     node.isRunning = true
   }
 
-  private cease(lane: number, at: number): void {
+  #cease(lane: number, at: number): void {
     const node = this.lanes[lane]!
     const life = node.lives.at(-1)
     // Record when the process ended. No event reports the end of a process that leaves the cluster, so use the time of
@@ -343,53 +343,53 @@ class Builder {
     if (life !== undefined && life.to === Infinity) {
       life.to = life.leaves === Infinity ? at : Math.min(at, Math.max(life.leaves, node.active))
     }
-    this.resume(lane, at)
+    this.#resume(lane, at)
     node.isRunning = false
   }
 
-  private resume(lane: number, at: number): void {
+  #resume(lane: number, at: number): void {
     const pause = this.lanes[lane]!.pauses.at(-1)
     if (pause !== undefined && pause[1] === Infinity) pause[1] = at
   }
 
   /** Returns the lane of an address. A limited number of unknown addresses also get lanes. */
-  private at(address: Address): number {
+  #at(address: Address): number {
     const known = this.laneOfAddress.get(address)
     if (known !== undefined) return known
     if (this.unknownAddresses >= maxUnknownAddresses) return -1
     this.unknownAddresses++
-    const lane = this.addLane(shorten(address), address, true)
+    const lane = this.#addLane(shorten(address), address, true)
     this.laneOfAddress.set(address, lane)
     return lane
   }
 
-  private kind(name: string): number {
+  #kind(name: string): number {
     return this.kinds.add(name, () => ({ name, count: 0 }))
   }
 
-  private look(kind: string, isProcessEvent: boolean): number {
+  #look(kind: string, isProcessEvent: boolean): number {
     return this.looks.add(kind, () => {
       const { colour, glyph, weight } = lookOf(kind)
       return { kind: shorten(kind), glyph, colour, weight, isProcessEvent }
     })
   }
 
-  private mark(node: string, at: number, kind: string, label: string, member?: string): void {
+  #mark(node: string, at: number, kind: string, label: string, member?: string): void {
     const lane = this.laneOfName.get(node)
     if (lane === undefined || this.marks.length >= maxMarks) return
     this.marks.push({
       lane,
       at: round(at),
-      look: this.look(kind, member === undefined),
+      look: this.#look(kind, member === undefined),
       member: member === undefined ? -1 : this.laneOfName.get(member) ?? -1,
       label: shorten(label)
     })
   }
 
-  private content(payload: Uint8Array): ReadonlyArray<Part> {
+  #content(payload: Uint8Array): ReadonlyArray<Part> {
     const { dropped, messages } = Wire.inspect(payload)
     const part = (kind: string, subject = ""): Part => ({
-      kind: this.kind(kind),
+      kind: this.#kind(kind),
       subject: shorten(subject),
       about: this.laneOfName.get(subject) ?? -1
     })
@@ -403,7 +403,7 @@ class Builder {
     return parts
   }
 
-  private arrow(arrow: Arrow): void {
+  #arrow(arrow: Arrow): void {
     if (arrow.from < 0 || arrow.to < 0) return
     const rounded = { ...arrow, sent: round(arrow.sent), end: round(arrow.end) }
     this.arrows.push(rounded)
@@ -412,8 +412,8 @@ class Builder {
   }
 
   /** Adds the arrow of a datagram. Later calls for the same datagram add its duplicates. */
-  private addDatagram(sent: Sent, at: number, delivery: Arrow["delivery"]): void {
-    this.arrow({
+  #addDatagram(sent: Sent, at: number, delivery: Arrow["delivery"]): void {
+    this.#arrow({
       sort: sent.arrowCount++ === 0 ? "Datagram" : "Copy",
       from: sent.from,
       to: sent.to,
@@ -425,19 +425,19 @@ class Builder {
     })
   }
 
-  private connection(event: EventOf<"StreamOpened" | "StreamSent">): Connection {
+  #connection(event: EventOf<"StreamOpened" | "StreamSent">): Connection {
     this.firstArrow ??= event.at
-    const opening = { from: this.at(event.from), to: this.at(event.to), sent: event.at }
+    const opening = { from: this.#at(event.from), to: this.#at(event.to), sent: event.at }
     const connection = this.connections.get(event.id) ?? { opening, undelivered: [], isUsed: false }
     this.connections.set(event.id, connection)
     return connection
   }
 
-  private write({ opening }: Connection, write: Write, end: number, delivery: Arrow["delivery"]): void {
-    const kind = this.kind("Stream")
+  #write({ opening }: Connection, write: Write, end: number, delivery: Arrow["delivery"]): void {
+    const kind = this.#kind("Stream")
     this.kinds.values[kind]!.count++
     const sort = write.from === opening.from ? "Request" : "Response"
-    this.arrow({ ...write, sort, end, delivery, isCorrupted: false, content: [{ kind, subject: "", about: -1 }] })
+    this.#arrow({ ...write, sort, end, delivery, isCorrupted: false, content: [{ kind, subject: "", about: -1 }] })
   }
 
   add(event: SimulationEvent): void {
@@ -446,12 +446,12 @@ class Builder {
       case "DatagramSent": {
         this.totals.datagrams++
         this.firstArrow ??= at
-        const [from, to] = [this.at(event.from), this.at(event.to)]
+        const [from, to] = [this.#at(event.from), this.#at(event.to)]
         this.sent.set(event.id, {
           from,
           to,
           at,
-          content: this.content(event.payload),
+          content: this.#content(event.payload),
           isCorrupted: false,
           arrowCount: 0
         })
@@ -467,23 +467,23 @@ class Builder {
         if (event._tag === "DatagramDropped") this.totals.lost++
         const sent = this.sent.get(event.id)
         if (sent === undefined) return
-        return this.addDatagram(sent, at, event._tag === "DatagramDelivered" ? "Arrived" : "Lost")
+        return this.#addDatagram(sent, at, event._tag === "DatagramDelivered" ? "Arrived" : "Lost")
       }
       case "StreamOpened":
         this.totals.connections++
-        this.connection(event)
+        this.#connection(event)
         return
       case "StreamSent": {
-        const connection = this.connection(event)
+        const connection = this.#connection(event)
         connection.isUsed = true
-        connection.undelivered.push({ from: this.at(event.from), to: this.at(event.to), sent: at })
+        connection.undelivered.push({ from: this.#at(event.from), to: this.#at(event.to), sent: at })
         return
       }
       case "StreamDelivered": {
         const connection = this.connections.get(event.id)
-        const index = connection?.undelivered.findIndex(({ from }) => from === this.at(event.from)) ?? -1
+        const index = connection?.undelivered.findIndex(({ from }) => from === this.#at(event.from)) ?? -1
         if (connection === undefined || index < 0) return
-        return this.write(connection, connection.undelivered.splice(index, 1)[0]!, at, "Arrived")
+        return this.#write(connection, connection.undelivered.splice(index, 1)[0]!, at, "Arrived")
       }
       case "StreamClosed": {
         const hasFailed = event.outcome !== "Closed"
@@ -492,35 +492,35 @@ class Builder {
         if (connection === undefined) return
         this.connections.delete(event.id)
         const lost = hasFailed && !connection.isUsed ? [connection.opening] : connection.undelivered
-        for (const write of lost) this.write(connection, write, at, "Lost")
+        for (const write of lost) this.#write(connection, write, at, "Lost")
         return
       }
       case "Note":
         if (this.notes.length >= maxFlags) return
-        this.notes.push({ at: round(at), text: shorten(this.named(event.text)) })
+        this.notes.push({ at: round(at), text: shorten(this.#named(event.text)) })
         return
       case "NodeStarted": {
         const lane = this.laneOfName.get(event.node)
-        if (lane !== undefined) this.begin(lane, round(at))
-        return this.mark(event.node, at, "Started", event.life === 1 ? "" : `process ${event.life}`)
+        if (lane !== undefined) this.#begin(lane, round(at))
+        return this.#mark(event.node, at, "Started", event.life === 1 ? "" : `process ${event.life}`)
       }
       case "NodeStopped": {
-        const life = this.laneNamed(event.node)?.lives.at(-1)
+        const life = this.#laneNamed(event.node)?.lives.at(-1)
         if (life !== undefined) life.leaves = round(at)
-        return this.mark(event.node, at, "Stopped", "")
+        return this.#mark(event.node, at, "Stopped", "")
       }
       case "NodeCrashed": {
         const lane = this.laneOfName.get(event.node)
-        if (lane !== undefined) this.cease(lane, round(at))
-        return this.mark(event.node, at, "Crashed", "")
+        if (lane !== undefined) this.#cease(lane, round(at))
+        return this.#mark(event.node, at, "Crashed", "")
       }
       case "NodePaused":
-        this.laneNamed(event.node)?.pauses.push([round(at), Infinity])
-        return this.mark(event.node, at, "Paused", "")
+        this.#laneNamed(event.node)?.pauses.push([round(at), Infinity])
+        return this.#mark(event.node, at, "Paused", "")
       case "NodeResumed": {
         const lane = this.laneOfName.get(event.node)
-        if (lane !== undefined) this.resume(lane, round(at))
-        return this.mark(event.node, at, "Resumed", "")
+        if (lane !== undefined) this.#resume(lane, round(at))
+        return this.#mark(event.node, at, "Resumed", "")
       }
       case "FaultBegan":
         this.faults.set(event.id, { at, end: undefined, fault: event.fault })
@@ -531,7 +531,7 @@ class Builder {
         return
       }
       case "MemberChanged":
-        return this.mark(event.node, at, event.change, event.member, event.member)
+        return this.#mark(event.node, at, event.change, event.member, event.member)
       case "ActionBegan":
         this.actions.set(event.id, { began: event })
         return
@@ -558,20 +558,20 @@ class Builder {
     }
   }
 
-  private laneNamed(name: string): MutableLane | undefined {
+  #laneNamed(name: string): MutableLane | undefined {
     const lane = this.laneOfName.get(name)
     return lane === undefined ? undefined : this.lanes[lane]
   }
 
   /** Replaces the addresses in a network note with node names. */
-  private named(text: string): string {
+  #named(text: string): string {
     return text.split(" ").map((word) => {
       const lane = this.laneOfAddress.get(word)
       return lane === undefined ? word : this.lanes[lane]!.name
     }).join(" ")
   }
 
-  private concerned(fault: Fault.Fault): Array<number> {
+  #concerned(fault: Fault.Fault): Array<number> {
     const names = new Set<string>()
     for (const field of ["node", "group", "from", "to"] as const) {
       const value: unknown = (fault as { readonly [field: string]: unknown })[field]
@@ -581,7 +581,7 @@ class Builder {
     return lanes.sort((a, b) => a - b)
   }
 
-  private latestActions(): Map<number, Action> {
+  #latestActions(): Map<number, Action> {
     const all = [...this.actions.values()].filter(({ began }) => this.laneOfName.has(began.node))
     return new Map(
       all.slice(-maxActions).map(({ began: { at, id, kind, node, text }, ended }) => {
@@ -605,7 +605,7 @@ class Builder {
    * `steps.ts`). The list keeps the order of the events instead of sorting by time, because many steps have the same
    * time.
    */
-  private steps(events: ReadonlyArray<SimulationEvent>, actions: ReadonlyMap<number, Action>): Array<Step> {
+  #steps(events: ReadonlyArray<SimulationEvent>, actions: ReadonlyMap<number, Action>): Array<Step> {
     const steps: Array<Step> = []
     const add = (at: number, text: string) => steps.push({ at: round(at), node: "", text: shorten(text) })
     const isOfProcess = ({ _tag }: Fault.Fault) => _tag === "Crash" || _tag === "Kill" || _tag === "Pause"
@@ -632,7 +632,7 @@ class Builder {
         add(at, `${event.node} starts${event.life > 1 ? " again" : ""}`)
       } else if (event._tag === "NodeStopped") add(at, `${event.node} leaves`)
       else if (event._tag === "NodeResumed") add(at, `${event.node} resumes`)
-      else if (event._tag === "Note") add(at, this.named(event.text))
+      else if (event._tag === "Note") add(at, this.#named(event.text))
     }
     for (const { at, invariant, problem } of this.violations) {
       add(at, `✗ ${invariant}: ${problem.split("\n")[0]}`)
@@ -641,12 +641,12 @@ class Builder {
   }
 
   finish(timeline: Timeline): Model {
-    for (const sent of this.sent.values()) if (sent.arrowCount === 0) this.addDatagram(sent, this.end, "UnderWay")
+    for (const sent of this.sent.values()) if (sent.arrowCount === 0) this.#addDatagram(sent, this.end, "UnderWay")
     for (const connection of this.connections.values()) {
-      for (const write of connection.undelivered) this.write(connection, write, this.end, "UnderWay")
+      for (const write of connection.undelivered) this.#write(connection, write, this.end, "UnderWay")
     }
     for (const [lane, { isRunning, lives }] of this.lanes.entries()) {
-      if (isRunning && lives.at(-1)!.leaves !== Infinity) this.cease(lane, this.end)
+      if (isRunning && lives.at(-1)!.leaves !== Infinity) this.#cease(lane, this.end)
     }
     this.arrows.sort((a, b) => a.sent - b.sent)
     let firstArrow = this.firstArrow ?? 0
@@ -656,7 +656,7 @@ class Builder {
       firstArrow = this.arrows[0]!.sent
     }
     const events = (timeline.truncated ?? 0) + Math.max(0, tooMany)
-    const actions = this.latestActions()
+    const actions = this.#latestActions()
     let nth = 0
     // Message kinds without a colour of their own get fallback colours. Assign these in alphabetical order, so that a
     // colour does not depend on which kind was sent first.
@@ -692,14 +692,14 @@ class Builder {
       looks: this.looks.values,
       marks: this.marks.sort((a, b) => a.at - b.at),
       actions: [...actions.values()],
-      steps: this.steps(timeline.events, actions),
+      steps: this.#steps(timeline.events, actions),
       faults: Array.from(this.faults.values(), ({ at, end, fault }) => ({
         kind: fault._tag,
         colour: faultColours[fault._tag],
         at: round(at),
         end: round(durationOf(fault) === 0 && !isOperation(fault) ? at : end ?? this.end),
         words: shorten(Fault.format(fault)),
-        lanes: this.concerned(fault)
+        lanes: this.#concerned(fault)
       })).sort((a, b) => a.at - b.at),
       notes: this.notes,
       violations: this.violations,

@@ -46,19 +46,19 @@ export class EventLoop implements Scheduler.Scheduler {
   readonly trace = new TraceHash()
   readonly timers = new TimerHeap<Effect.Effect<void>>()
 
-  private readonly queue = new RunQueue()
-  private readonly waiters: Array<Waiter> = []
-  private tasksThisInstant = 0
-  private pumpRequested = false
-  private readonly maxTasksPerInstant: number
-  private readonly onLivelock: () => Error
-  private readonly host: Scheduler.SchedulerDispatcher | undefined
-  private readonly dispatcher: Scheduler.SchedulerDispatcher = {
+  readonly #queue = new RunQueue()
+  readonly #waiters: Array<Waiter> = []
+  #tasksThisInstant = 0
+  #pumpRequested = false
+  readonly #maxTasksPerInstant: number
+  readonly #onLivelock: () => Error
+  readonly #host: Scheduler.SchedulerDispatcher | undefined
+  readonly #dispatcher: Scheduler.SchedulerDispatcher = {
     scheduleTask: (task, priority) => {
-      this.queue.push(task, priority)
-      if (!this.running) this.requestPump()
+      this.#queue.push(task, priority)
+      if (!this.running) this.#requestPump()
     },
-    flush: () => this.drain()
+    flush: () => this.#drain()
   }
 
   constructor(options: {
@@ -70,9 +70,9 @@ export class EventLoop implements Scheduler.Scheduler {
      */
     readonly host: Scheduler.SchedulerDispatcher | undefined
   }) {
-    this.maxTasksPerInstant = options.maxTasksPerInstant
-    this.onLivelock = () => options.onLivelock(this)
-    this.host = options.host
+    this.#maxTasksPerInstant = options.maxTasksPerInstant
+    this.#onLivelock = () => options.onLivelock(this)
+    this.#host = options.host
   }
 
   // ---------------------------------------------------------------------------
@@ -84,7 +84,7 @@ export class EventLoop implements Scheduler.Scheduler {
   }
 
   makeDispatcher(): Scheduler.SchedulerDispatcher {
-    return this.dispatcher
+    return this.#dispatcher
   }
 
   // ---------------------------------------------------------------------------
@@ -93,20 +93,20 @@ export class EventLoop implements Scheduler.Scheduler {
 
   schedule(delay: number, task: Task<Effect.Effect<void>>): Timer<Effect.Effect<void>> {
     const timer = this.timers.add(this.now + delay, task)
-    if (delay === 0 && !this.running) this.requestPump()
+    if (delay === 0 && !this.running) this.#requestPump()
     return timer
   }
 
   addWaiter(waiter: Waiter): void {
-    let index = this.waiters.length
-    while (index > 0 && this.waiters[index - 1]!.time > waiter.time) index--
-    this.waiters.splice(index, 0, waiter)
-    if (!this.running) this.requestPump()
+    let index = this.#waiters.length
+    while (index > 0 && this.#waiters[index - 1]!.time > waiter.time) index--
+    this.#waiters.splice(index, 0, waiter)
+    if (!this.running) this.#requestPump()
   }
 
   removeWaiter(waiter: Waiter): void {
-    const index = this.waiters.indexOf(waiter)
-    if (index >= 0) this.waiters.splice(index, 1)
+    const index = this.#waiters.indexOf(waiter)
+    if (index >= 0) this.#waiters.splice(index, 1)
   }
 
   // ---------------------------------------------------------------------------
@@ -126,27 +126,27 @@ export class EventLoop implements Scheduler.Scheduler {
   run(done?: () => boolean, limit: number = Infinity): Stopped {
     if (this.running) throw new Error("virtual time is already running")
     this.running = true
-    this.tasksThisInstant = 0
+    this.#tasksThisInstant = 0
     try {
       while (true) {
-        this.drain()
+        this.#drain()
         if (done !== undefined && done()) return "Done"
         const next = this.timers.nextTime()
-        if (next > this.now && this.waiters.length > 0 && this.endInstant()) continue
-        const waiting = this.waiters.length === 0 ? Infinity : this.waiters[0]!.time
-        const limitWithoutDone = this.waiters.length === 0 ? this.now : Infinity
+        if (next > this.now && this.#waiters.length > 0 && this.#endInstant()) continue
+        const waiting = this.#waiters.length === 0 ? Infinity : this.#waiters[0]!.time
+        const limitWithoutDone = this.#waiters.length === 0 ? this.now : Infinity
         const free = done === undefined ? limitWithoutDone : limit
         const target = next <= waiting ? next : waiting
         if (target > free) return target === Infinity ? "Idle" : "Limit"
         if (target === Infinity) return "Idle"
         if (target > this.now) {
           this.now = target
-          this.tasksThisInstant = 0
+          this.#tasksThisInstant = 0
         }
-        if (next <= waiting) this.fire()
+        if (next <= waiting) this.#fire()
       }
     } catch (defect) {
-      const waiters = this.waiters.splice(0)
+      const waiters = this.#waiters.splice(0)
       for (const waiter of waiters) waiter.fail(defect)
       if (waiters.length > 0 && done === undefined) return "Idle"
       throw defect
@@ -155,16 +155,16 @@ export class EventLoop implements Scheduler.Scheduler {
     }
   }
 
-  private drain(): void {
-    for (let task = this.queue.shift(); task !== undefined; task = this.queue.shift()) {
-      this.count()
+  #drain(): void {
+    for (let task = this.#queue.shift(); task !== undefined; task = this.#queue.shift()) {
+      this.#count()
       this.tasks++
       task()
     }
   }
 
-  private fire(): void {
-    this.count()
+  #fire(): void {
+    this.#count()
     this.timersFired++
     this.trace.int(this.now | 0)
     this.trace.int(this.tasks)
@@ -175,8 +175,8 @@ export class EventLoop implements Scheduler.Scheduler {
    * Resumes one fiber that waits for the end of this instant. The loop then runs all tasks before it resumes the next
    * fiber, because a task may affect the condition that this next fiber waits for.
    */
-  private endInstant(): boolean {
-    for (const waiter of this.waiters) {
+  #endInstant(): boolean {
+    for (const waiter of this.#waiters) {
       let reached = false
       try {
         reached = waiter.condition !== undefined && waiter.condition()
@@ -186,7 +186,7 @@ export class EventLoop implements Scheduler.Scheduler {
         return true
       }
       if (!reached && waiter.time > this.now) continue
-      this.count()
+      this.#count()
       this.removeWaiter(waiter)
       waiter.resume(reached)
       return true
@@ -194,16 +194,16 @@ export class EventLoop implements Scheduler.Scheduler {
     return false
   }
 
-  private count(): void {
-    if (++this.tasksThisInstant > this.maxTasksPerInstant) throw this.onLivelock()
+  #count(): void {
+    if (++this.#tasksThisInstant > this.#maxTasksPerInstant) throw this.#onLivelock()
   }
 
   /** Asks the host's scheduler, if there is one, to run the loop. At most one such request is pending. */
-  private requestPump(): void {
-    if (this.host === undefined || this.pumpRequested) return
-    this.pumpRequested = true
-    this.host.scheduleTask(() => {
-      this.pumpRequested = false
+  #requestPump(): void {
+    if (this.#host === undefined || this.#pumpRequested) return
+    this.#pumpRequested = true
+    this.#host.scheduleTask(() => {
+      this.#pumpRequested = false
       if (!this.running) this.run()
     }, 0)
   }

@@ -10,46 +10,46 @@ type Task = () => void
 
 export class RunQueue {
   /** Tasks of priority 0. Nearly all tasks have this priority. */
-  private readonly tasks = new RingBuffer<Task>()
+  readonly #tasks = new RingBuffer<Task>()
   /** Tasks of other priorities, in ascending order. */
-  private others: Array<{ readonly priority: number; readonly tasks: Array<Task> }> = []
+  #others: Array<{ readonly priority: number; readonly tasks: Array<Task> }> = []
   /** Tasks of the current round, in the order in which they run. */
-  private round: Array<Task> = []
-  private cursor = 0
+  #round: Array<Task> = []
+  #cursor = 0
 
   push(task: Task, priority: number): void {
-    if (priority === 0) this.tasks.push(task)
-    else this.pushOther(task, priority)
+    if (priority === 0) this.#tasks.push(task)
+    else this.#pushOther(task, priority)
   }
 
   shift(): Task | undefined {
-    if (this.cursor < this.round.length) return this.round[this.cursor++]
-    if (this.others.length === 0) return this.tasks.shift()
-    this.startRound()
-    return this.round[this.cursor++]
+    if (this.#cursor < this.#round.length) return this.#round[this.#cursor++]
+    if (this.#others.length === 0) return this.#tasks.shift()
+    this.#startRound()
+    return this.#round[this.#cursor++]
   }
 
   get isEmpty(): boolean {
-    return this.tasks.size === 0 && this.others.length === 0 && this.cursor >= this.round.length
+    return this.#tasks.size === 0 && this.#others.length === 0 && this.#cursor >= this.#round.length
   }
 
-  private startRound(): void {
+  #startRound(): void {
     const round: Array<Task> = []
-    const others = this.others
-    this.others = []
+    const others = this.#others
+    this.#others = []
     let index = 0
     for (; index < others.length && others[index]!.priority < 0; index++) round.push(...others[index]!.tasks)
-    for (let task = this.tasks.shift(); task !== undefined; task = this.tasks.shift()) round.push(task)
+    for (let task = this.#tasks.shift(); task !== undefined; task = this.#tasks.shift()) round.push(task)
     for (; index < others.length; index++) round.push(...others[index]!.tasks)
-    this.round = round
-    this.cursor = 0
+    this.#round = round
+    this.#cursor = 0
   }
 
-  private pushOther(task: Task, priority: number): void {
+  #pushOther(task: Task, priority: number): void {
     let index = 0
-    while (index < this.others.length && this.others[index]!.priority < priority) index++
-    const bucket = this.others[index]
+    while (index < this.#others.length && this.#others[index]!.priority < priority) index++
+    const bucket = this.#others[index]
     if (bucket !== undefined && bucket.priority === priority) bucket.tasks.push(task)
-    else this.others.splice(index, 0, { priority, tasks: [task] })
+    else this.#others.splice(index, 0, { priority, tasks: [task] })
   }
 }

@@ -5,22 +5,22 @@ import * as Tracer from "effect/Tracer"
 import * as SplitRandom from "../splitRandom.ts"
 
 class SeededSpan extends Tracer.NativeSpan {
-  private readonly random: Random.Random
+  readonly #random: Random.Random
   #traceId: string | undefined
   #spanId: string | undefined
 
   constructor(random: Random.Random, options: ConstructorParameters<typeof Tracer.NativeSpan>[0]) {
     super(options)
-    this.random = random
+    this.#random = random
   }
 
   override get traceId(): string {
-    this.#traceId ??= Option.getOrUndefined(this.parent)?.traceId ?? hex(this.random, 32)
+    this.#traceId ??= Option.getOrUndefined(this.parent)?.traceId ?? hex(this.#random, 32)
     return this.#traceId
   }
 
   override get spanId(): string {
-    this.#spanId ??= hex(this.random, 16)
+    this.#spanId ??= hex(this.#random, 16)
     return this.#spanId
   }
 }

@@ -29,11 +29,11 @@ export class Timer<A> extends Effectable.Class<void> {
    * belong to a sleep.
    */
   latch: Latch.Latch | undefined
-  private readonly heap: TimerHeap<A>
+  readonly #heap: TimerHeap<A>
 
   constructor(heap: TimerHeap<A>, task: Task<A>) {
     super()
-    this.heap = heap
+    this.#heap = heap
     this.task = task
     this.latch = undefined
   }
@@ -50,7 +50,7 @@ export class Timer<A> extends Effectable.Class<void> {
   cancel(): void {
     if (this.task === undefined) return
     this.task = undefined
-    this.heap.onCancel()
+    this.#heap.onCancel()
   }
 }
 
@@ -62,66 +62,73 @@ const arity = 4
 const minSweep = 64
 
 export class TimerHeap<A> {
-  private times = new Float64Array(256)
-  private sequences = new Float64Array(256)
-  private readonly timers: Array<Timer<A>> = []
-  private cancelled = 0
-  private sequence = 0
+  #times = new Float64Array(256)
+  #sequences = new Float64Array(256)
+  readonly #timers: Array<Timer<A>> = []
+  #cancelled = 0
+  #sequence = 0
 
   /** Number of timers that have neither fired nor been cancelled. */
   get size(): number {
-    return this.timers.length - this.cancelled
+    return this.#timers.length - this.#cancelled
+  }
+
+  /** Number of timers in the heap, including the cancelled ones that it has not removed yet. */
+  get stored(): number {
+    return this.#timers.length
   }
 
   /** Returns the time of the next timer, or `Infinity`. */
   nextTime(): number {
-    while (this.timers.length > 0) {
-      if (this.timers[0]!.task !== undefined) return this.times[0]!
-      this.removeFirst()
-      this.cancelled--
+    while (this.#timers.length > 0) {
+      if (this.#timers[0]!.task !== undefined) return this.#times[0]!
+      this.#removeFirst()
+      this.#cancelled--
     }
     return Infinity
   }
 
   /** Returns the latches of all pending sleeps with their end times, in chronological order. */
   sleeps(): ReadonlyArray<readonly [time: number, latch: Latch.Latch]> {
-    return this.timers
-      .map((timer, index) => ({ timer, time: this.times[index]!, sequence: this.sequences[index]! }))
+    return this.#timers
+      .map((timer, index) => ({ timer, time: this.#times[index]!, sequence: this.#sequences[index]! }))
       .sort((a, b) => a.time - b.time || a.sequence - b.sequence)
       .flatMap(({ time, timer: { isPending, latch } }) => isPending && latch !== undefined ? [[time, latch]] : [])
   }
 
   add(time: number, task: Task<A>): Timer<A> {
     const timer = new Timer(this, task)
-    const size = this.timers.length
-    if (size === this.times.length) this.grow()
-    this.timers.push(timer)
-    this.siftUp(timer, time, this.sequence++, size)
+    const size = this.#timers.length
+    if (size === this.#times.length) this.#grow()
+    this.#timers.push(timer)
+    this.#siftUp(timer, time, this.#sequence++, size)
     return timer
   }
 
   /** Removes the next timer and returns its task. Call `nextTime` first. */
   shift(): Task<A> {
-    const timer = this.timers[0]!
+    const timer = this.#timers[0]!
     const task = timer.task!
     timer.task = undefined
-    this.removeFirst()
+    this.#removeFirst()
     return task
   }
 
   onCancel(): void {
-    this.cancelled++
-    if (this.cancelled * 2 > this.timers.length && this.timers.length >= minSweep) this.sweep()
+    this.#cancelled++
+    if (this.#cancelled * 2 > this.#timers.length && this.#timers.length >= minSweep) this.#sweep()
   }
 
-  private removeFirst(): void {
-    const last = this.timers.pop()!
-    const size = this.timers.length
-    if (size > 0) this.siftDown(last, this.times[size]!, this.sequences[size]!, 0)
+  #removeFirst(): void {
+    const last = this.#timers.pop()!
+    const size = this.#timers.length
+    if (size > 0) this.#siftDown(last, this.#times[size]!, this.#sequences[size]!, 0)
   }
 
-  private siftUp(timer: Timer<A>, time: number, sequence: number, from: number): void {
-    const { sequences, timers, times } = this
+  #siftUp(timer: Timer<A>, time: number, sequence: number, from: number): void {
+    const sequences = this.#sequences
+    const timers = this.#timers
+    const times = this.#times
     let index = from
     while (index > 0) {
       const parent = (index - 1) >> 2
@@ -137,8 +144,10 @@ export class TimerHeap<A> {
     timers[index] = timer
   }
 
-  private siftDown(timer: Timer<A>, time: number, sequence: number, from: number): void {
-    const { sequences, timers, times } = this
+  #siftDown(timer: Timer<A>, time: number, sequence: number, from: number): void {
+    const sequences = this.#sequences
+    const timers = this.#timers
+    const times = this.#times
     const size = timers.length
     let index = from
     while (true) {
@@ -165,29 +174,32 @@ export class TimerHeap<A> {
     timers[index] = timer
   }
 
-  private sweep(): void {
-    const { sequences, timers, times } = this
+  #sweep(): void {
+    const sequences = this.#sequences
+    const timers = this.#timers
+    const times = this.#times
     let size = 0
     for (let i = 0; i < timers.length; i++) {
       const timer = timers[i]!
       if (timer.task === undefined) continue
       times[size] = times[i]!
       sequences[size] = sequences[i]!
-      timers[size++] = timer
+      timers[size] = timer
+      size++
     }
     timers.length = size
-    this.cancelled = 0
+    this.#cancelled = 0
     const lastParent = size < 2 ? -1 : ((size - 2) / arity) | 0
-    for (let i = lastParent; i >= 0; i--) this.siftDown(timers[i]!, times[i]!, sequences[i]!, i)
+    for (let i = lastParent; i >= 0; i--) this.#siftDown(timers[i]!, times[i]!, sequences[i]!, i)
   }
 
-  private grow(): void {
-    const size = this.times.length * 2
+  #grow(): void {
+    const size = this.#times.length * 2
     const times = new Float64Array(size)
     const sequences = new Float64Array(size)
-    times.set(this.times)
-    sequences.set(this.sequences)
-    this.times = times
-    this.sequences = sequences
+    times.set(this.#times)
+    sequences.set(this.#sequences)
+    this.#times = times
+    this.#sequences = sequences
   }
 }

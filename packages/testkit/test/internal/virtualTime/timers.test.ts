@@ -66,7 +66,7 @@ describe("timers", () => {
     const kept = heap.add(1e9, () => {})
     for (let i = 0; i < 100_000; i++) heap.add(1e6 + i, () => {}).cancel()
     assert.strictEqual(heap.size, 1)
-    assert.isBelow((heap as unknown as { readonly timers: ReadonlyArray<unknown> }).timers.length, 200)
+    assert.isBelow(heap.stored, 200)
     assert.isTrue(kept.isPending)
   })
 
