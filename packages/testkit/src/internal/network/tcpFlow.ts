@@ -96,9 +96,10 @@ export class TcpFlow {
 
   #roundTrip: number
   #variation: number
-  /** The number of probes since the last acknowledgement. At 2 or more, a retransmission timeout has occurred. */
+  /** The number of probes since the last acknowledgement. */
   #probes = 0
   #probeTimer: Timer | undefined
+  /** The time from which the link's queue has space for the next flight. */
   #nextAt = 0
   #queueTimer: Timer | undefined
 
@@ -122,13 +123,23 @@ export class TcpFlow {
     this.#queueTimer?.cancel()
   }
 
+  /** Whether a retransmission timeout has occurred since the last acknowledgement. The second probe stands for it. */
+  get #hasTimedOut(): boolean {
+    return this.#probes >= 2
+  }
+
   #sendAll(): void {
     if (this.#isStopped) return
-    // The second probe stands for a retransmission timeout. From then on, send only probes until the peer answers.
-    while (this.#probes < 2 && this.#queueTimer === undefined) {
+    // After a retransmission timeout, send only probes until the peer answers.
+    while (!this.#hasTimedOut && this.#queueTimer === undefined) {
       const range = this.#lost[0] ?? { start: this.#sent, end: this.#written }
       const space = Math.ceil((this.#window - this.#inFlight) / segmentSize) * segmentSize
-      if (space <= 0 || range.start === range.end || this.#waitForQueue()) break
+      if (space <= 0 || range.start === range.end) break
+      const wait = this.#nextAt - this.#timing.now()
+      if (wait > 0) {
+        this.#waitForQueue(wait)
+        break
+      }
       const flight = this.#send(range.start, Math.min(space, range.end - range.start))
       this.#flights.push(flight)
       this.#inFlight += flight.end - flight.start
@@ -140,15 +151,12 @@ export class TcpFlow {
     if (this.#probes === 0) this.#scheduleProbe()
   }
 
-  #waitForQueue(): boolean {
-    const wait = this.#nextAt - this.#timing.now()
-    if (wait <= 0) return false
+  #waitForQueue(wait: number): void {
     this.#queueTimer = this.#timing.schedule(wait, () => {
       this.#queueTimer = undefined
       this.#nextAt = 0
       this.#sendAll()
     })
-    return true
   }
 
   #send(start: number, count: number): Flight {
@@ -207,7 +215,7 @@ export class TcpFlow {
 
   #reduceWindow(): void {
     this.#threshold = Math.max(minWindow, decrease * this.#window)
-    this.#window = this.#probes < 2 ? this.#threshold : minWindow
+    this.#window = this.#hasTimedOut ? minWindow : this.#threshold
     this.#recoveryEnd = this.#flightCount
   }
 
@@ -222,11 +230,14 @@ export class TcpFlow {
     const isSingle = this.#flights.length === 1 && this.#inFlight <= segmentSize
     const ackDelay = isSingle ? minTimeout : 2
     const queued = oldest.leavesAt - this.#timing.now()
+    // From the first probe on, the wait doubles with each probe.
     const delay = this.#probes === 0
       ? Math.min(Math.max(0, queued) + 2 * this.#roundTrip + ackDelay, queued + timeout)
-      : Math.min(timeout * (1 << this.#probes - 1), maxTimeout)
+      : Math.min(timeout * (1 << (this.#probes - 1)), maxTimeout)
     this.#probeTimer = this.#timing.schedule(Math.max(0, delay), () => {
-      if (this.#probes++ > maxRetries) return this.#path.timeOut()
+      const hasRetriesLeft = this.#probes <= maxRetries
+      this.#probes++
+      if (!hasRetriesLeft) return this.#path.timeOut()
       this.#send(oldest.start, Math.min(segmentSize, oldest.end - oldest.start))
       this.#scheduleProbe()
     })
