@@ -737,18 +737,11 @@ export const summary = (model: Model): ReadonlyArray<string> => {
 export const routine = (model: Model): ReadonlySet<string> =>
   new Set(model.kinds.filter(({ isRoutine }) => isRoutine).map(({ name }) => name))
 
-const order = [...Wire.tags]
-
-/** Returns the kinds of messages in the order of the legend. */
-export const legend = (model: Model): ReadonlyArray<number> => {
-  const place = (name: string): number => {
-    if (name === "Stream") return 1000
-    if (name === "Undecodable") return 999
-    const index = order.findIndex((tag) => tag === name)
-    return index < 0 ? 998 : index
-  }
-  return model.kinds.map((_, index) => index).sort((a, b) => {
-    const [left, right] = [model.kinds[a]!.name, model.kinds[b]!.name]
-    return place(left) - place(right) || (left < right ? -1 : 1)
-  })
+/** Returns the indexes of `model.kinds` in the order of the legend. The application's messages follow the library's. */
+export const legendOrder = (model: Model): ReadonlyArray<number> => {
+  const names = model.kinds.map(({ name }) => name)
+  const first: ReadonlyArray<string> = [...Wire.tags]
+  const last = ["Undecodable", "Stream"]
+  const others = names.filter((name) => !first.includes(name) && !last.includes(name)).sort()
+  return [...first, ...others, ...last].filter((name) => names.includes(name)).map((name) => names.indexOf(name))
 }

@@ -1,6 +1,6 @@
 /** Draws a run, or a part of it, as an SVG picture. */
 import { draw, type Layer, type Shape, type View } from "./draw.ts"
-import { legend, type Model, routine, summary } from "./model.ts"
+import { legendOrder, type Model, routine, summary } from "./model.ts"
 import { actions, changes, type Colour, colours, type Glyph, glyphs, processEvents } from "./palette.ts"
 import { count, escape, many, seconds } from "./text.ts"
 
@@ -15,14 +15,20 @@ export interface Picture {
 }
 
 // Formats a coordinate. One decimal place is precise enough.
-const n = (value: number): string => String(Math.round(value * 10) / 10)
+const coordinate = (value: number): string => String(Math.round(value * 10) / 10)
 
-const opacity = (a: number): string => a >= 1 ? "" : ` opacity="${String(Math.round(a * 100) / 100)}"`
+const opacityAttribute = (opacity: number): string =>
+  opacity >= 1 ? "" : ` opacity="${String(Math.round(opacity * 100) / 100)}"`
 
 const lines = (points: ReadonlyArray<number>): string => {
   let path = ""
   for (let i = 0; i + 3 < points.length; i += 4) {
-    const [x1, y1, x2, y2] = [n(points[i]!), n(points[i + 1]!), n(points[i + 2]!), n(points[i + 3]!)]
+    const [x1, y1, x2, y2] = [
+      coordinate(points[i]!),
+      coordinate(points[i + 1]!),
+      coordinate(points[i + 2]!),
+      coordinate(points[i + 3]!)
+    ]
     path += `M${x1} ${y1}`
     if (x1 === x2) path += `V${y2}`
     else if (y1 === y2) path += `H${x2}`
@@ -31,43 +37,47 @@ const lines = (points: ReadonlyArray<number>): string => {
   return path
 }
 
+const point = (x: number, y: number): string => `${coordinate(x)} ${coordinate(y)}`
+
 const triangles = (points: ReadonlyArray<number>): string => {
+  const corner = (index: number) => point(points[index]!, points[index + 1]!)
   let path = ""
-  for (let i = 0; i + 5 < points.length; i += 6) {
-    path += `M${n(points[i]!)} ${n(points[i + 1]!)}L${n(points[i + 2]!)} ${n(points[i + 3]!)} ${n(points[i + 4]!)} ${
-      n(points[i + 5]!)
-    }Z`
-  }
+  for (let i = 0; i + 5 < points.length; i += 6) path += `M${corner(i)}L${corner(i + 2)} ${corner(i + 4)}Z`
   return path
 }
 
-const glyph = (g: Glyph, colour: Colour, x: number, y: number, scale: number, a: number): string => {
-  const { path, pen } = glyphs[g]
+const glyph = (name: Glyph, colour: Colour, x: number, y: number, scale: number, opacity: number): string => {
+  const { path, pen } = glyphs[name]
   const style = pen === 0 ? `class="f-${colour}"` : `class="s-${colour}" stroke-width="${pen}" stroke-linecap="round"`
-  return `<path ${style}${opacity(a)} transform="translate(${n(x)} ${n(y)}) scale(${
-    n(scale * 10) === "10" ? "1" : Math.round(scale * 100) / 100
-  })" d="${path}"/>`
+  const transform = `translate(${point(x, y)}) scale(${Math.round(scale * 100) / 100})`
+  return `<path ${style}${opacityAttribute(opacity)} transform="${transform}" d="${path}"/>`
 }
 
+const position = (x: number, y: number): string => `x="${coordinate(x)}" y="${coordinate(y)}"`
+
+const boxAttributes = (x: number, y: number, width: number, height: number): string =>
+  `${position(x, y)} width="${coordinate(width)}" height="${coordinate(height)}"`
+
 const paint = (shape: Shape): string => {
+  const opacity = opacityAttribute(shape.a)
   switch (shape.k) {
     case "lines": {
       if (shape.p.length === 0) return ""
       const dash = shape.dash === undefined ? "" : ` stroke-dasharray="${shape.dash.join(" ")}"`
-      return `<path class="s-${shape.c}" stroke-width="${shape.w}"${dash}${opacity(shape.a)} d="${lines(shape.p)}"/>`
+      return `<path class="s-${shape.c}" stroke-width="${shape.w}"${dash}${opacity} d="${lines(shape.p)}"/>`
     }
     case "triangles":
-      return `<path class="f-${shape.c}"${opacity(shape.a)} d="${triangles(shape.p)}"/>`
+      return `<path class="f-${shape.c}"${opacity} d="${triangles(shape.p)}"/>`
     case "rect": {
-      const size = `x="${n(shape.x)}" y="${n(shape.y)}" width="${n(shape.w)}" height="${n(shape.h)}"`
-      return `<rect class="f-${shape.c}"${opacity(shape.a)} ${size}${shape.r === 0 ? "" : ` rx="${n(shape.r)}"`}/>`
+      const box = boxAttributes(shape.x, shape.y, shape.w, shape.h)
+      const corners = shape.r === 0 ? "" : ` rx="${coordinate(shape.r)}"`
+      return `<rect class="f-${shape.c}"${opacity} ${box}${corners}/>`
     }
     case "text": {
       const anchor = shape.anchor === "start" ? "" : ` text-anchor="${shape.anchor}"`
       const style = `class="f-${shape.c}${shape.halo ? " halo" : ""}${shape.isBold ? " bold" : ""}"`
-      return `<text ${style}${opacity(shape.a)} x="${n(shape.x)}" y="${
-        n(shape.y)
-      }" font-size="${shape.size}"${anchor}>${escape(shape.text)}</text>`
+      const attributes = `${style}${opacity} ${position(shape.x, shape.y)} font-size="${shape.size}"${anchor}`
+      return `<text ${attributes}>${escape(shape.text)}</text>`
     }
     case "glyph":
       return glyph(shape.g, shape.c, shape.x, shape.y, shape.scale, shape.a)
@@ -77,26 +87,30 @@ const paint = (shape: Shape): string => {
 const layer = ({ clip, shapes }: Layer, id: string): string => {
   const content = shapes.map(paint).join("\n")
   if (clip === undefined) return `<g>${content}</g>`
-  const [x, y, w, h] = clip
-  const rect = `<rect x="${n(x)}" y="${n(y)}" width="${n(w)}" height="${n(h)}"/>`
+  const rect = `<rect ${boxAttributes(...clip)}/>`
   return `<clipPath id="${id}">${rect}</clipPath><g clip-path="url(#${id})">\n${content}\n</g>`
 }
 
-const rules = (theme: 0 | 1): string =>
+/** The position of each theme in the values of `colours`. */
+const themes = { light: 0, dark: 1 } as const
+
+const rules = (theme: keyof typeof themes): string =>
   Object.entries(colours)
-    .map(([name, values]) => `.f-${name}{fill:${values[theme]}}.s-${name}{stroke:${values[theme]};fill:none}`)
-    .join("") + `.halo{stroke:${colours.paper[theme]}}`
+    .map(([name, values]) =>
+      `.f-${name}{fill:${values[themes[theme]]}}.s-${name}{stroke:${values[themes[theme]]};fill:none}`
+    )
+    .join("") + `.halo{stroke:${colours.paper[themes[theme]]}}`
 
 const style = `<style>text{font-family:ui-sans-serif,system-ui,"Segoe UI",Roboto,"DejaVu Sans",sans-serif}` +
   `.bold{font-weight:600}.halo{stroke-width:3px;stroke-linejoin:round;paint-order:stroke}` +
-  `${rules(0)}@media (prefers-color-scheme:dark){${rules(1)}}</style>`
+  `${rules("light")}@media (prefers-color-scheme:dark){${rules("dark")}}</style>`
 
 // Estimates the width of a text in pixels. It assumes DejaVu Sans, which is wider than most fonts.
 const widthOf = (text: string, size: number): number => text.length * size * 0.6
 
 /** Places items in lines of limited width. */
 const flow = (
-  items: ReadonlyArray<{ readonly w: number; readonly draw: (x: number, y: number) => string }>,
+  items: ReadonlyArray<{ readonly width: number; readonly draw: (x: number, y: number) => string }>,
   left: number,
   right: number,
   top: number
@@ -104,44 +118,42 @@ const flow = (
   let [x, y] = [left, top]
   const parts: Array<string> = []
   for (const item of items) {
-    if (x + item.w > right && x > left) [x, y] = [left, y + 20]
+    if (x + item.width > right && x > left) [x, y] = [left, y + 20]
     parts.push(item.draw(x, y))
-    x += item.w + 18
+    x += item.width + 18
   }
   return { content: parts.join("\n"), bottom: y + 20 }
 }
 
 const text = (content: string, x: number, y: number, size: number, colour: Colour, isBold = false): string =>
-  `<text class="f-${colour}${isBold ? " bold" : ""}" x="${n(x)}" y="${n(y)}" font-size="${size}">${
-    escape(content)
-  }</text>`
+  `<text class="f-${colour}${isBold ? " bold" : ""}" ${position(x, y)} font-size="${size}">${escape(content)}</text>`
 
 /** Draws the legend below the picture. */
-const key = (model: Model, hidden: View["hidden"], left: number, right: number, top: number) => {
-  const kinds = legend(model).filter((index) => !hidden.has(model.kinds[index]!.name)).map((index) => {
-    const { colour, count: of, name } = model.kinds[index]!
-    const words = `${name} ${count(of)}`
+const drawLegend = (model: Model, hidden: View["hidden"], left: number, right: number, top: number) => {
+  const kinds = legendOrder(model).filter((index) => !hidden.has(model.kinds[index]!.name)).map((index) => {
+    const { colour, count: total, name } = model.kinds[index]!
+    const words = `${name} ${count(total)}`
     let dash = ""
     if (name === "Stream") dash = ` stroke-dasharray="7 3"`
     else if (name === "PingRequest") dash = ` stroke-dasharray="5 2"`
     return {
-      w: 28 + widthOf(words, 11),
+      width: 28 + widthOf(words, 11),
       draw: (x: number, y: number) =>
-        `<path class="s-${colour}" stroke-width="2.4"${dash} d="M${n(x)} ${n(y - 4)}h20"/>` +
+        `<path class="s-${colour}" stroke-width="2.4"${dash} d="M${point(x, y - 4)}h20"/>` +
         text(words, x + 26, y, 11, "soft")
     }
   })
   const looks = [...Object.entries(actions), ...Object.entries(processEvents), ...Object.entries(changes)]
     .filter(([kind]) => [model.looks, model.actions].some((all) => all.some((each) => each.kind === kind)))
     .map(([, look]) => ({
-      w: 18 + widthOf(look.words, 11),
+      width: 18 + widthOf(look.words, 11),
       draw: (x: number, y: number) =>
         glyph(look.glyph, look.colour, x + 5, y - 4, 1, 1) + text(look.words, x + 15, y, 11, "soft")
     }))
   const lost = model.totals.lost === 0 ? [] : [{
-    w: 18 + widthOf("lost", 11),
+    width: 18 + widthOf("lost", 11),
     draw: (x: number, y: number) =>
-      `<path class="s-violation" stroke-width="1.4" d="M${n(x + 2)} ${n(y - 7)}l6 6m0-6l-6 6"/>` +
+      `<path class="s-violation" stroke-width="1.4" d="M${point(x + 2, y - 7)}l6 6m0-6l-6 6"/>` +
       text("lost", x + 15, y, 11, "soft")
   }]
   return flow([...looks, ...kinds, ...lost], left, right, top)
@@ -168,12 +180,12 @@ export const svg = (model: Model, picture: Picture): string => {
     head.push(text(line.length > 180 ? `${line.slice(0, 179)}…` : line, left + 18, top + 9, 13, "violation", true))
     top += 20
   }
-  const { bottom, content } = key(model, hidden, left, width - left, top + drawing.height + 18)
+  const { bottom, content } = drawLegend(model, hidden, left, width - left, top + drawing.height + 18)
   const height = Math.ceil(bottom)
+  const size = `viewBox="0 0 ${width} ${height}" width="${width}" height="${height}"`
+  const description = escape(`${model.title}: a space-time diagram`)
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${
-      escape(`${model.title}: a space-time diagram`)
-    }">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" ${size} role="img" aria-label="${description}">`,
     `<title>${escape(model.title)}</title>`,
     style,
     `<rect class="f-paper" width="${width}" height="${height}"/>`,
