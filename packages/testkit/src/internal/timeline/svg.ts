@@ -1,7 +1,9 @@
 /** Draws a run, or a part of it, as an SVG picture. */
-import { draw, type Layer, type Shape, type View } from "./draw.ts"
+import { draw, type Layer } from "./draw.ts"
+import type { View } from "./layout.ts"
 import { legendOrder, type Model, routine, summary } from "./model.ts"
 import { actions, changes, type Colour, colours, type Glyph, glyphs, processEvents } from "./palette.ts"
+import type { Shape } from "./shapes.ts"
 import { count, escape, many, seconds } from "./text.ts"
 
 /** Options of the picture. */
@@ -9,7 +11,7 @@ export interface Picture {
   readonly from: number
   readonly to: number
   readonly width: number
-  readonly focus: number
+  readonly focus: number | undefined
   /** Whether the picture shows the messages that nodes send even when nothing happens, such as pings. */
   readonly routine: boolean
 }
@@ -59,28 +61,30 @@ const boxAttributes = (x: number, y: number, width: number, height: number): str
   `${position(x, y)} width="${coordinate(width)}" height="${coordinate(height)}"`
 
 const paint = (shape: Shape): string => {
-  const opacity = opacityAttribute(shape.a)
-  switch (shape.k) {
+  const opacity = opacityAttribute(shape.opacity)
+  switch (shape._tag) {
     case "lines": {
-      if (shape.p.length === 0) return ""
+      if (shape.points.length === 0) return ""
       const dash = shape.dash === undefined ? "" : ` stroke-dasharray="${shape.dash.join(" ")}"`
-      return `<path class="s-${shape.c}" stroke-width="${shape.w}"${dash}${opacity} d="${lines(shape.p)}"/>`
+      return `<path class="s-${shape.colour}" stroke-width="${shape.width}"${dash}${opacity} d="${
+        lines(shape.points)
+      }"/>`
     }
     case "triangles":
-      return `<path class="f-${shape.c}"${opacity} d="${triangles(shape.p)}"/>`
+      return `<path class="f-${shape.colour}"${opacity} d="${triangles(shape.points)}"/>`
     case "rect": {
-      const box = boxAttributes(shape.x, shape.y, shape.w, shape.h)
-      const corners = shape.r === 0 ? "" : ` rx="${coordinate(shape.r)}"`
-      return `<rect class="f-${shape.c}"${opacity} ${box}${corners}/>`
+      const box = boxAttributes(shape.x, shape.y, shape.width, shape.height)
+      const corners = shape.radius === 0 ? "" : ` rx="${coordinate(shape.radius)}"`
+      return `<rect class="f-${shape.colour}"${opacity} ${box}${corners}/>`
     }
     case "text": {
       const anchor = shape.anchor === "start" ? "" : ` text-anchor="${shape.anchor}"`
-      const style = `class="f-${shape.c}${shape.halo ? " halo" : ""}${shape.isBold ? " bold" : ""}"`
+      const style = `class="f-${shape.colour}${shape.halo ? " halo" : ""}${shape.isBold ? " bold" : ""}"`
       const attributes = `${style}${opacity} ${position(shape.x, shape.y)} font-size="${shape.size}"${anchor}`
       return `<text ${attributes}>${escape(shape.text)}</text>`
     }
     case "glyph":
-      return glyph(shape.g, shape.c, shape.x, shape.y, shape.scale, shape.a)
+      return glyph(shape.glyph, shape.colour, shape.x, shape.y, shape.scale, shape.opacity)
   }
 }
 

@@ -1,21 +1,23 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arr from "effect/Array"
-import { draw, type Shape, type View } from "../../../src/internal/timeline/draw.ts"
+import { draw } from "../../../src/internal/timeline/draw.ts"
+import type { View } from "../../../src/internal/timeline/layout.ts"
 import * as Models from "../../../src/internal/timeline/model.ts"
 import type { Colour } from "../../../src/internal/timeline/palette.ts"
+import type { Shape } from "../../../src/internal/timeline/shapes.ts"
 import { believes, datagram, everything, frame, ping, timeline } from "./fixture.ts"
 
 const model = Models.make(everything)
-const whole: View = { from: model.whole[0], to: model.whole[1], width: 1000, hidden: new Set(), focus: -1 }
+const whole: View = { from: model.whole[0], to: model.whole[1], width: 1000, hidden: new Set(), focus: undefined }
 const shapesOf = (view: Partial<View>, of = model): ReadonlyArray<Shape> =>
   draw(of, { ...whole, ...view }).layers.flatMap(({ shapes }) => shapes)
-const labelsOf = (view: Partial<View>, of = model) => shapesOf(view, of).filter((shape) => shape.k === "text")
+const labelsOf = (view: Partial<View>, of = model) => shapesOf(view, of).filter((shape) => shape._tag === "text")
 const textsOf = (view: Partial<View>, of = model): ReadonlyArray<string> => labelsOf(view, of).map(({ text }) => text)
 
 /** Returns the line segments of a colour. */
 const segmentsOf = (view: Partial<View>, colour: Colour, of = model) =>
   shapesOf(view, of)
-    .flatMap((shape) => shape.k === "lines" && shape.c === colour ? Arr.chunksOf(shape.p, 4) : [])
+    .flatMap((shape) => shape._tag === "lines" && shape.colour === colour ? Arr.chunksOf(shape.points, 4) : [])
     .map(([x1, y1, x2, y2]) => ({ x1, y1: y1!, x2: x2!, y2: y2! }))
 
 describe("timeline/draw", () => {
@@ -74,24 +76,28 @@ describe("timeline/draw", () => {
     const crowd = Models.make(
       timeline(["b", "c", "b", "c"].map((member, i) => believes("a", member, "Joined", 5000 + i)))
     )
-    const marks = (from: number, to: number) => shapesOf({ from, to }, crowd).filter(({ k }) => k === "glyph")
+    const marks = (from: number, to: number) => shapesOf({ from, to }, crowd).filter(({ _tag }) => _tag === "glyph")
     assert.lengthOf(marks(0, 10_000), 1)
     assert.lengthOf(marks(4999, 5005), 4)
     assert.include(textsOf({}, crowd), "b c")
   })
 
   it("shows how each node sees the selected node", () => {
-    const strips = (focus: number) =>
+    const strips = (focus: number | undefined) =>
       shapesOf({ focus }).flatMap((shape) =>
-        shape.k === "rect" && shape.a === 0.9 && ["alive", "suspect", "dead"].includes(shape.c) ? [shape.c] : []
+        shape._tag === "rect" && shape.opacity === 0.9 && ["alive", "suspect", "dead"].includes(shape.colour)
+          ? [shape.colour]
+          : []
       )
     assert.deepStrictEqual(strips(2), ["alive", "suspect", "dead"])
-    assert.deepStrictEqual(strips(-1), [])
+    assert.deepStrictEqual(strips(undefined), [])
   })
 
   it("dims messages that do not involve the selected node", () => {
-    const bright = shapesOf({ focus: 2 }).filter((shape) => shape.k === "lines" && shape.a > 0.3 && shape.c !== "soft")
-      .map((shape) => shape.c)
+    const bright = shapesOf({ focus: 2 }).filter((shape) =>
+      shape._tag === "lines" && shape.opacity > 0.3 && shape.colour !== "soft"
+    )
+      .map((shape) => shape.colour)
     assert.include(bright, "suspect")
     assert.notInclude(bright, "exchange")
   })
