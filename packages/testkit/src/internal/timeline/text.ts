@@ -25,3 +25,12 @@ export const count = (value: number): string => String(value).replace(/\B(?=(?:\
 
 /** Formats a number with a noun, for example `1 node` or `2 nodes`. */
 export const many = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? "" : "s"}`
+
+const maxText = 400
+
+/** Makes a text printable, and cuts it to 400 characters. */
+export const shorten = (text: string): string =>
+  printable(text.length <= maxText ? text : `${text.slice(0, maxText - 1)}…`)
+
+/** Rounds milliseconds to whole microseconds. */
+export const round = (millis: number): number => Math.round(millis * 1000) / 1000

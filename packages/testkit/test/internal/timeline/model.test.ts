@@ -1,5 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Models from "../../../src/internal/timeline/model.ts"
+import { maxArrows } from "../../../src/internal/timeline/traffic.ts"
 import type { SimulationEvent } from "../../../src/SimulationEvent.ts"
 import { address, datagram, everything, frame, ping, started, suspect, timeline } from "./fixture.ts"
 
@@ -148,9 +149,9 @@ describe("timeline/model", () => {
   it("keeps only the most recent arrows when there are too many", () => {
     const events: Array<SimulationEvent> = []
     const payload = frame(ping(1, "b"))
-    for (let i = 0; i < Models.maxArrows + 5; i++) events.push(...datagram(i, [0, 1], [i / 10, i / 10], payload))
+    for (let i = 0; i < maxArrows + 5; i++) events.push(...datagram(i, [0, 1], [i / 10, i / 10], payload))
     const { arrows, missing } = Models.make(timeline(events))
-    assert.strictEqual(arrows.length, Models.maxArrows)
+    assert.strictEqual(arrows.length, maxArrows)
     assert.deepStrictEqual(missing, { events: 5, until: 0.5 })
   })
 })
