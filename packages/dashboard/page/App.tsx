@@ -8,36 +8,88 @@ import { Logo, Name, State } from "./components/basics.tsx"
 import { Cluster } from "./components/Cluster.tsx"
 import { TokenForm } from "./components/TokenForm.tsx"
 import * as Format from "./format.ts"
+import type { History } from "./model/history.ts"
 
 /** The data is stale if an answer is this many milliseconds late. */
 const gracePeriod = 5000
 
-export const App = () => {
-  useAtomMount(Atoms.polling)
-  const feed = useAtomValue(Atoms.feed)
-  const age = useAtomValue(Atoms.now) - feed.receivedAt
-  const [token, setToken] = useAtom(Atoms.token)
-  const [isPaused, setPaused] = useAtom(Atoms.isPaused)
-  const [measured, measure] = useAtom(Atoms.measure)
-  const { canMeasure, error, history } = feed
+type PageState =
+  | { readonly _tag: "NeedsToken" }
+  | { readonly _tag: "Loading" }
+  | { readonly _tag: "Live" | "Stale" | "Paused"; readonly history: History }
 
+const stateOf = ({ error, history }: Atoms.Feed, facts: { isPaused: boolean; isOutdated: boolean }): PageState => {
+  if (error?.reason === "Unauthorized") return { _tag: "NeedsToken" }
+  if (history === undefined) return { _tag: "Loading" }
+  if (facts.isPaused) return { _tag: "Paused", history }
+  return { _tag: facts.isOutdated ? "Stale" : "Live", history }
+}
+
+const badges = {
+  Live: (
+    <span className="live">
+      <State tone="info">Live</State>
+    </span>
+  ),
+  Stale: <State tone="warning">Stale</State>,
+  Paused: <State tone="off">Paused</State>
+}
+
+const titleOf = (cluster: string | undefined, problems: number, isOutdated: boolean): string => {
+  const name = cluster ? `${cluster} · effect-gossip` : "effect-gossip"
+  if (isOutdated) return `(stale) ${name}`
+  return problems > 0 ? `(${problems}) ${name}` : name
+}
+
+const Content = ({ feed, state }: { readonly feed: Atoms.Feed; readonly state: PageState }) => {
+  const { canMeasure, error } = feed
+  const [token, setToken] = useAtom(Atoms.token)
+  const [measured, measure] = useAtom(Atoms.measure)
   const measuring = useMemo(() => ({
     start: () => measure(),
     isRunning: measured.waiting,
     failure: measured.waiting ? undefined : Option.getOrUndefined(AsyncResult.error(measured))?.message
   }), [measure, measured])
 
-  const needsToken = error?.reason === "Unauthorized"
-  const isStale = history !== undefined && (error !== undefined || age > Atoms.intervalOf(feed) + gracePeriod)
+  switch (state._tag) {
+    case "NeedsToken":
+      return (
+        <TokenForm
+          wasRefused={token.value !== "" && token.value === feed.usedToken}
+          onSubmit={(value) => setToken({ value })}
+        />
+      )
+    case "Loading":
+      return (
+        <div className="card notice" role="status">
+          <h2>{error === undefined ? "Asking the nodes…" : "No data yet"}</h2>
+          <p>{error?.message ?? "Each node sends its status. A silent node can delay this by a few seconds."}</p>
+          {error !== undefined && <p>The page tries again every second.</p>}
+        </div>
+      )
+    case "Live":
+    case "Stale":
+    case "Paused":
+      return <Cluster history={state.history} measuring={canMeasure ? measuring : undefined} />
+  }
+}
+
+export const App = () => {
+  useAtomMount(Atoms.polling)
+  const feed = useAtomValue(Atoms.feed)
+  const age = useAtomValue(Atoms.now) - feed.receivedAt
+  const [isPaused, setPaused] = useAtom(Atoms.isPaused)
+  const { error, history } = feed
+
+  const isOutdated = history !== undefined && (error !== undefined || age > Atoms.intervalOf(feed) + gracePeriod)
+  const state = stateOf(feed, { isPaused, isOutdated })
+  const showsData = "history" in state
   const cluster = history?.reports.values().next().value?.document.cluster
   const problems = history?.overview.problems.length ?? 0
 
   return (
     <>
-      <title>
-        {(isStale ? "(stale) " : problems > 0 ? `(${problems}) ` : "") + (cluster ? `${cluster} · ` : "") +
-          "effect-gossip"}
-      </title>
+      <title>{titleOf(cluster, problems, isOutdated)}</title>
       <header className="top">
         <div className="bar">
           <Logo />
@@ -45,25 +97,15 @@ export const App = () => {
             <span className={cluster ? "product" : undefined}>effect-gossip</span>
             {cluster && <Name>{cluster}</Name>}
           </h1>
-          {history !== undefined && !needsToken && (
+          {showsData && (
             <div className="actions">
-              <span role="status">
-                {isPaused
-                  ? <State tone="off">Paused</State>
-                  : isStale
-                  ? <State tone="warning">Stale</State>
-                  : (
-                    <span className="live">
-                      <State tone="info">Live</State>
-                    </span>
-                  )}
-              </span>
-              <time className="muted">{Format.timeOfDay(history.at)}</time>
+              <span role="status">{badges[state._tag]}</span>
+              <time className="muted">{Format.timeOfDay(state.history.at)}</time>
               <button type="button" onClick={() => setPaused(!isPaused)}>{isPaused ? "Resume" : "Pause"}</button>
             </div>
           )}
         </div>
-        {isStale && !needsToken && (
+        {showsData && isOutdated && (
           <p className="banner">
             <State tone="warning">
               <b>This data is {Format.age(Math.max(1000, age))} old.</b>{" "}
@@ -72,23 +114,8 @@ export const App = () => {
           </p>
         )}
       </header>
-      <main className={isStale && !isPaused && !needsToken ? "stale" : undefined}>
-        {needsToken
-          ? (
-            <TokenForm
-              wasRefused={token.value !== "" && token.value === feed.usedToken}
-              onSubmit={(value) => setToken({ value })}
-            />
-          )
-          : history !== undefined
-          ? <Cluster history={history} measuring={canMeasure ? measuring : undefined} />
-          : (
-            <div className="card notice" role="status">
-              <h2>{error === undefined ? "Asking the nodes…" : "No data yet"}</h2>
-              <p>{error?.message ?? "Each node sends its status. A silent node can delay this by a few seconds."}</p>
-              {error !== undefined && <p>The page tries again every second.</p>}
-            </div>
-          )}
+      <main className={state._tag === "Stale" ? "stale" : undefined}>
+        <Content feed={feed} state={state} />
       </main>
     </>
   )

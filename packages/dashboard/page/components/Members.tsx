@@ -44,11 +44,19 @@ export const Answer = ({ at, node }: { readonly node: Node; readonly at: number 
     : <State tone="warning">Not ready</State>
 }
 
-const urgencyOf = (node: Node): number =>
-  node.isGone && node.seenAs.Dead === 0
-    ? -1
-    : 4 * Number(node.view === undefined) + 2 * node.problems.length + Number(worstOf(node) !== "Alive")
-      + Number(node.report?.document.notReady.length !== 0)
+/** What each finding adds to the urgency of a node. A large table lists the most urgent nodes first. */
+const weights = { noAnswer: 4, eachProblem: 2, notAlive: 1, notReady: 1 }
+
+const urgencyOf = (node: Node): number => {
+  // A node that has left on purpose comes last, even after the healthy nodes.
+  const hasLeft = node.isGone && node.seenAs.Dead === 0
+  if (hasLeft) return -1
+  let urgency = weights.eachProblem * node.problems.length
+  if (node.view === undefined) urgency += weights.noAnswer
+  if (worstOf(node) !== "Alive") urgency += weights.notAlive
+  if (node.report?.document.notReady.length !== 0) urgency += weights.notReady
+  return urgency
+}
 
 const zoneColumn: Column<Node> = { title: "Zone", className: "minor", cell: ({ zone }) => zone && <Name>{zone}</Name> }
 
