@@ -1,12 +1,14 @@
 /** A queue in a circular array. The queue allocates memory only when it grows. */
 export class RingBuffer<A> {
+  /** The length is always a power of two, so that `& (length - 1)` wraps an index around. */
   #items: Array<A | undefined> = new Array(256).fill(undefined)
   #head = 0
   size = 0
 
   push(item: A): void {
     if (this.size === this.#items.length) this.#grow()
-    this.#items[(this.#head + this.size++) & (this.#items.length - 1)] = item
+    this.#items[(this.#head + this.size) & (this.#items.length - 1)] = item
+    this.size++
   }
 
   /** Removes and returns the oldest item. */

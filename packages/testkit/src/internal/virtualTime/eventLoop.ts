@@ -36,7 +36,7 @@ export type Stopped = "Done" | "Idle" | "Limit"
 export class EventLoop implements Scheduler.Scheduler {
   readonly executionMode = "sync"
   now = 0
-  running = false
+  #isRunning = false
   tasks = 0
   timersFired = 0
   /**
@@ -49,14 +49,14 @@ export class EventLoop implements Scheduler.Scheduler {
   readonly #queue = new RunQueue()
   readonly #waiters: Array<Waiter> = []
   #tasksThisInstant = 0
-  #pumpRequested = false
+  #isRunRequested = false
   readonly #maxTasksPerInstant: number
   readonly #onLivelock: () => Error
   readonly #host: Scheduler.SchedulerDispatcher | undefined
   readonly #dispatcher: Scheduler.SchedulerDispatcher = {
     scheduleTask: (task, priority) => {
       this.#queue.push(task, priority)
-      if (!this.running) this.#requestPump()
+      if (!this.#isRunning) this.#requestRun()
     },
     flush: () => this.#drain()
   }
@@ -93,7 +93,7 @@ export class EventLoop implements Scheduler.Scheduler {
 
   schedule(delay: number, task: Task<Effect.Effect<void>>): Timer<Effect.Effect<void>> {
     const timer = this.timers.add(this.now + delay, task)
-    if (delay === 0 && !this.running) this.#requestPump()
+    if (delay === 0 && !this.#isRunning) this.#requestRun()
     return timer
   }
 
@@ -101,7 +101,7 @@ export class EventLoop implements Scheduler.Scheduler {
     let index = this.#waiters.length
     while (index > 0 && this.#waiters[index - 1]!.time > waiter.time) index--
     this.#waiters.splice(index, 0, waiter)
-    if (!this.running) this.#requestPump()
+    if (!this.#isRunning) this.#requestRun()
   }
 
   removeWaiter(waiter: Waiter): void {
@@ -124,26 +124,29 @@ export class EventLoop implements Scheduler.Scheduler {
    * In both cases, an exception in a task ends the loop and fails the waiting fibers.
    */
   run(done?: () => boolean, limit: number = Infinity): Stopped {
-    if (this.running) throw new Error("virtual time is already running")
-    this.running = true
+    if (this.#isRunning) throw new Error("virtual time is already running")
+    this.#isRunning = true
     this.#tasksThisInstant = 0
     try {
       while (true) {
         this.#drain()
         if (done !== undefined && done()) return "Done"
-        const next = this.timers.nextTime()
-        if (next > this.now && this.#waiters.length > 0 && this.#endInstant()) continue
-        const waiting = this.#waiters.length === 0 ? Infinity : this.#waiters[0]!.time
-        const limitWithoutDone = this.#waiters.length === 0 ? this.now : Infinity
-        const free = done === undefined ? limitWithoutDone : limit
-        const target = next <= waiting ? next : waiting
-        if (target > free) return target === Infinity ? "Idle" : "Limit"
+        const nextTimer = this.timers.nextTime()
+        const isInstantOver = nextTimer > this.now
+        if (isInstantOver && this.#waiters.length > 0) {
+          const hasResumed = this.#resumeOneWaiter()
+          if (hasResumed) continue
+        }
+        const hasWaiter = this.#waiters.length > 0
+        const target = hasWaiter ? Math.min(nextTimer, this.#waiters[0]!.time) : nextTimer
         if (target === Infinity) return "Idle"
+        const mayAdvance = done === undefined ? hasWaiter || target <= this.now : target <= limit
+        if (!mayAdvance) return "Limit"
         if (target > this.now) {
           this.now = target
           this.#tasksThisInstant = 0
         }
-        if (next <= waiting) this.#fire()
+        if (target === nextTimer) this.#fire()
       }
     } catch (defect) {
       const waiters = this.#waiters.splice(0)
@@ -151,20 +154,20 @@ export class EventLoop implements Scheduler.Scheduler {
       if (waiters.length > 0 && done === undefined) return "Idle"
       throw defect
     } finally {
-      this.running = false
+      this.#isRunning = false
     }
   }
 
   #drain(): void {
     for (let task = this.#queue.shift(); task !== undefined; task = this.#queue.shift()) {
-      this.#count()
+      this.#countTask()
       this.tasks++
       task()
     }
   }
 
   #fire(): void {
-    this.#count()
+    this.#countTask()
     this.timersFired++
     this.trace.int(this.now | 0)
     this.trace.int(this.tasks)
@@ -173,9 +176,9 @@ export class EventLoop implements Scheduler.Scheduler {
 
   /**
    * Resumes one fiber that waits for the end of this instant. The loop then runs all tasks before it resumes the next
-   * fiber, because a task may affect the condition that this next fiber waits for.
+   * fiber, because a task may affect the condition that this next fiber waits for. Returns false if no fiber is due.
    */
-  #endInstant(): boolean {
+  #resumeOneWaiter(): boolean {
     for (const waiter of this.#waiters) {
       let reached = false
       try {
@@ -186,7 +189,7 @@ export class EventLoop implements Scheduler.Scheduler {
         return true
       }
       if (!reached && waiter.time > this.now) continue
-      this.#count()
+      this.#countTask()
       this.removeWaiter(waiter)
       waiter.resume(reached)
       return true
@@ -194,17 +197,19 @@ export class EventLoop implements Scheduler.Scheduler {
     return false
   }
 
-  #count(): void {
-    if (++this.#tasksThisInstant > this.#maxTasksPerInstant) throw this.#onLivelock()
+  /** Throws if tasks keep creating further tasks, so that the instant would never end. */
+  #countTask(): void {
+    this.#tasksThisInstant++
+    if (this.#tasksThisInstant > this.#maxTasksPerInstant) throw this.#onLivelock()
   }
 
   /** Asks the host's scheduler, if there is one, to run the loop. At most one such request is pending. */
-  #requestPump(): void {
-    if (this.#host === undefined || this.#pumpRequested) return
-    this.#pumpRequested = true
+  #requestRun(): void {
+    if (this.#host === undefined || this.#isRunRequested) return
+    this.#isRunRequested = true
     this.#host.scheduleTask(() => {
-      this.#pumpRequested = false
-      if (!this.running) this.run()
+      this.#isRunRequested = false
+      if (!this.#isRunning) this.run()
     }, 0)
   }
 }

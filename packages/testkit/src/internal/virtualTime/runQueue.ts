@@ -23,10 +23,14 @@ export class RunQueue {
   }
 
   shift(): Task | undefined {
-    if (this.#cursor < this.#round.length) return this.#round[this.#cursor++]
-    if (this.#others.length === 0) return this.#tasks.shift()
-    this.#startRound()
-    return this.#round[this.#cursor++]
+    if (this.#cursor === this.#round.length) {
+      // If all tasks have the priority 0, their order of arrival is already the order of the rounds.
+      if (this.#others.length === 0) return this.#tasks.shift()
+      this.#startRound()
+    }
+    const task = this.#round[this.#cursor]
+    this.#cursor++
+    return task
   }
 
   get isEmpty(): boolean {
