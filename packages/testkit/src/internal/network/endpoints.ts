@@ -66,9 +66,9 @@ export class Endpoint {
     return this.#lookupsRandom
   }
 
-  queueTo(address: Address, now: number): LinkQueue {
+  getOrAddQueue(address: Address, now: number): LinkQueue {
     this.#queues ??= new LinkQueues()
-    return this.#queues.to(address, now)
+    return this.#queues.getOrAdd(address, now)
   }
 
   #random(decision: string): Random.Random {

@@ -16,28 +16,28 @@ export class LinkQueue {
   #datagramsUntil = 0
 
   /**
-   * Adds a datagram to the queue. Returns the time at which it will have been sent, or `undefined` if the queue is
-   * full. `capacity` is the size of the queue in bytes.
+   * Adds a datagram to the queue. Returns the time at which it will have been sent, or `LinkFull` if it does not
+   * fit. `capacity` is the size of the queue in bytes.
    *
    * A datagram waits behind at most `capacity / 2` bytes of TCP data, even if a connection still has megabytes to send.
    * The reason is that a real TCP sender queues only a part of its data, and holds the rest back until acknowledgements
    * arrive.
    */
-  datagram(now: number, size: number, bandwidth: number, capacity: number): number | undefined {
+  addDatagram(now: number, size: number, bandwidth: number, capacity: number): number | "LinkFull" {
     this.#setBandwidth(now, bandwidth)
     const behindStreams = Math.min(this.#busyUntil, now + duration(capacity / 2, bandwidth))
     const start = Math.max(now, this.#datagramsUntil, behindStreams)
     const waiting = Math.round((start - now) * bandwidth / 1000)
-    if (start > now && waiting + size > capacity) return undefined
-    this.#busyUntil = this.#append(now, size, bandwidth)
+    if (start > now && waiting + size > capacity) return "LinkFull"
+    this.#busyUntil = this.#busyUntilAfter(now, size, bandwidth)
     this.#datagramsUntil = Math.min(start + duration(size, bandwidth), now + day)
     return this.#datagramsUntil
   }
 
   /** Adds `size` bytes of a TCP connection to the queue. Returns the time at which they will have been sent. */
-  stream(now: number, size: number, bandwidth: number): number {
+  addTcpData(now: number, size: number, bandwidth: number): number {
     this.#setBandwidth(now, bandwidth)
-    this.#busyUntil = this.#append(now, size, bandwidth)
+    this.#busyUntil = this.#busyUntilAfter(now, size, bandwidth)
     return this.#busyUntil
   }
 
@@ -45,7 +45,7 @@ export class LinkQueue {
     return this.#busyUntil <= now
   }
 
-  #append(now: number, size: number, bandwidth: number): number {
+  #busyUntilAfter(now: number, size: number, bandwidth: number): number {
     return Math.min(Math.max(now, this.#busyUntil) + duration(size, bandwidth), now + day)
   }
 
@@ -70,7 +70,7 @@ export class LinkQueues {
   readonly #queues = new Map<Address, LinkQueue>()
   #limit = minLimit
 
-  to(address: Address, now: number): LinkQueue {
+  getOrAdd(address: Address, now: number): LinkQueue {
     let queue = this.#queues.get(address)
     if (queue !== undefined) return queue
     if (this.#queues.size >= this.#limit) {

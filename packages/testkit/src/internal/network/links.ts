@@ -134,12 +134,12 @@ export class Links {
 
   setBase(link: CompiledLink): void {
     this.#base = link
-    this.#changed()
+    this.#resetCaches()
   }
 
   add(setting: Setting): void {
     this.#settings.push(setting)
-    this.#changed()
+    this.#resetCaches()
   }
 
   has(setting: Setting): boolean {
@@ -148,12 +148,12 @@ export class Links {
 
   remove(setting: Setting): void {
     this.#settings = this.#settings.filter((other) => other !== setting)
-    this.#changed()
+    this.#resetCaches()
   }
 
   reset(): void {
     this.#settings = []
-    this.#changed()
+    this.#resetCaches()
   }
 
   /** Returns the number of cached links for a sender. */
@@ -161,7 +161,7 @@ export class Links {
     return this.#resolved.get(from)?.size ?? 0
   }
 
-  #changed(): void {
+  #resetCaches(): void {
     this.#resolved.clear()
     this.#combined.clear()
     this.#common = this.#settings.every(({ links }) => LinkSet.isUniversal(links))

@@ -15,6 +15,10 @@ import { codes, NetworkTrace } from "./trace.ts"
 
 type Deliver = (packet: MemoryTransport.Packet, to: Address) => MemoryTransport.Arrival
 
+/** Draws whether something with this probability happens. A probability of 0 uses no random number. */
+const drawChance = (probability: number, random: Random.Random): boolean =>
+  probability > 0 && random.nextDoubleUnsafe() < probability
+
 /** Maximum number of flipped bits in a datagram. */
 const maxFlips = 4
 
@@ -80,8 +84,8 @@ export class Network implements MemoryTransport.NetworkModel {
   datagram(packet: MemoryTransport.Packet, destination: Address, deliver: Deliver): void {
     const id = this.#datagrams++
     const from = packet.from
-    const { problem, source: trueSource, target } = this.routes.datagram(from, destination, this.timing.now())
-    const to = target ?? destination
+    const route = this.routes.routeDatagram(from, destination, this.timing.now())
+    const to = route._tag === "Routed" ? route.target : destination
     const size = packet.payload.length
     const endpoint = this.endpoints.getOrMake(from)
     endpoint.counters.datagramsSent++
@@ -93,25 +97,28 @@ export class Network implements MemoryTransport.NetworkModel {
     if (this.trace.isObserved) {
       this.trace.emit({ _tag: "DatagramSent", at: this.trace.at(), id, from, to, payload: packet.payload })
     }
+
     const link = this.links.get(from, to)
     // draw a latency for lost datagrams too, so that a loss does not change the latencies of later datagrams
     const latency = link.latency(endpoint.latency)
-    const isLost = link.loss > 0 && endpoint.loss.nextDoubleUnsafe() < link.loss
-    const isHeldUp = link.reordering > 0 && endpoint.reordering.nextDoubleUnsafe() < link.reordering
-    const isDuplicated = link.duplication > 0 && endpoint.duplication.nextDoubleUnsafe() < link.duplication
+    const isLost = drawChance(link.loss, endpoint.loss)
+    const isHeldUp = drawChance(link.reordering, endpoint.reordering)
+    const isDuplicated = drawChance(link.duplication, endpoint.duplication)
     const flips = link.corruption > 0 && endpoint.corruption.nextDoubleUnsafe() < link.corruption
       ? drawBitFlips(endpoint.corruption)
       : undefined
     const delay = isHeldUp ? latency + link.delay(endpoint.reordering) : latency
+
     const barrier = this.partitions.between(from, to)
     if (barrier !== undefined) return this.#drop(id, endpoint, from, to, barrier)
-    if (problem !== undefined) return this.#drop(id, endpoint, from, to, problem)
+    if (route._tag === "Dropped") return this.#drop(id, endpoint, from, to, route.reason)
     if (link.blocksUdp) return this.#drop(id, endpoint, from, to, "Blocked")
     if (size > link.mtu) return this.#drop(id, endpoint, from, to, "TooBig")
-    const wait = this.#datagramQueueTime(link, endpoint, to, size)
-    if (wait === undefined) return this.#drop(id, endpoint, from, to, "LinkFull")
+    const wait = this.#enqueue(link, endpoint, to, size)
+    if (wait === "LinkFull") return this.#drop(id, endpoint, from, to, "LinkFull")
+
     const isSpoofed = link.spoofing > 0 && endpoint.spoofing.nextDoubleUnsafe() < link.spoofing
-    const source = isSpoofed ? this.endpoints.draw(endpoint.spoofing) : trueSource
+    const source = isSpoofed ? this.endpoints.draw(endpoint.spoofing) : route.source
     let arriving = source === from ? packet : { from: source, payload: packet.payload }
     // Corrupt the datagram only if it is not empty and can still arrive. If the datagram is both lost and duplicated,
     // its duplicate still arrives.
@@ -135,11 +142,12 @@ export class Network implements MemoryTransport.NetworkModel {
     this.#carry(id, endpoint, from, arriving, to, sum(wait, delay), deliver)
   }
 
-  #datagramQueueTime(link: CompiledLink, endpoint: Endpoint, to: Address, size: number): number | undefined {
+  /** Adds a datagram to the queue of its link, and returns how long it waits there, in milliseconds. */
+  #enqueue(link: CompiledLink, endpoint: Endpoint, to: Address, size: number): number | "LinkFull" {
     if (link.bandwidth === Infinity) return 0
     const now = this.timing.now()
-    const leaves = endpoint.queueTo(to, now).datagram(now, size, link.bandwidth, link.queue)
-    return leaves === undefined ? undefined : leaves - now
+    const leaves = endpoint.getOrAddQueue(to, now).addDatagram(now, size, link.bandwidth, link.queue)
+    return leaves === "LinkFull" ? leaves : leaves - now
   }
 
   #carry(
@@ -196,8 +204,8 @@ export class Network implements MemoryTransport.NetworkModel {
 
   /** Resets the established connections on these links, and returns their number. */
   resetConnections(links: LinkSet.LinkSet): number {
-    const selected = Array.from(this.#connections).filter(({ dial, roundTrip }) =>
-      roundTrip !== undefined && LinkSet.includes(links, dial.from, dial.to)
+    const selected = Array.from(this.#connections).filter(({ dial, isEstablished }) =>
+      isEstablished && LinkSet.includes(links, dial.from, dial.to)
     )
     for (const connection of selected) connection.end("Reset")
     return selected.length

@@ -29,15 +29,10 @@ interface Nat {
   readonly contacts: Map<Address, number>
 }
 
-/** Source and target of a datagram. */
-export interface Route {
-  /** The source address that the receiver sees. */
-  readonly source: Address
-  /** The identity of the receiver. */
-  readonly target: Address | undefined
-  /** The reason why there is no receiver. */
-  readonly problem: "Nat" | "NoSuchAddress" | undefined
-}
+/** The way of a datagram. `source` is the address that the receiver sees, and `target` is the receiver's identity. */
+export type Route =
+  | { readonly _tag: "Routed"; readonly source: Address; readonly target: Address }
+  | { readonly _tag: "Dropped"; readonly reason: "Nat" | "NoSuchAddress" }
 
 const isIpv6 = (address: Address): boolean => address.startsWith("[")
 
@@ -100,17 +95,17 @@ export class Routes {
   addNat(identity: Address, outside: Address, isReachable: boolean): () => boolean {
     const entry = [identity, { outside, isReachable, contacts: new Map<Address, number>() }] as const
     this.#added.push(entry)
-    this.#useNats()
+    this.#indexNats()
     return () => {
       const index = this.#added.indexOf(entry)
       if (index < 0) return false
       this.#added.splice(index, 1)
-      this.#useNats()
+      this.#indexNats()
       return true
     }
   }
 
-  #useNats(): void {
+  #indexNats(): void {
     this.#nats.clear()
     this.#insides.clear()
     for (const [identity, nat] of this.#added) this.#nats.set(identity, nat)
@@ -121,16 +116,16 @@ export class Routes {
    * Routes a datagram that is sent now. If the sender is behind a NAT, that NAT then accepts replies for the time
    * {@link natTimeout}.
    */
-  datagram(from: Address, to: Address, now: number): Route {
-    if (this.#nats.size === 0 && this.#owners.size === 0) return { source: from, target: to, problem: undefined }
+  routeDatagram(from: Address, to: Address, now: number): Route {
+    if (this.#nats.size === 0 && this.#owners.size === 0) return { _tag: "Routed", source: from, target: to }
     this.#nats.get(from)?.contacts.set(to, now)
     const source = this.#sourceOf(from, to)
     const inside = this.#insides.get(to)
     const target = inside ?? this.identityOf(to)
-    if (target === undefined) return { source, target, problem: "NoSuchAddress" }
+    if (target === undefined) return { _tag: "Dropped", reason: "NoSuchAddress" }
     const contact = this.#nats.get(target)?.contacts.get(source) ?? -Infinity
     const isAdmitted = inside === undefined ? this.admits(target) : now - contact <= natTimeout
-    return isAdmitted ? { source, target, problem: undefined } : { source, target: undefined, problem: "Nat" }
+    return isAdmitted ? { _tag: "Routed", source, target } : { _tag: "Dropped", reason: "Nat" }
   }
 
   /** Whether peers can start an exchange with a transport. This is false behind a NAT that accepts only replies. */

@@ -67,8 +67,9 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     const isLost = this.#nextIsLost ?? this.#drawLoss()
     this.#nextIsLost = undefined
     for (let size = segmentSize; size < limit; size += segmentSize) {
-      if (this.#drawLoss() === isLost) continue
-      this.#nextIsLost = !isLost
+      const isSegmentLost = this.#drawLoss()
+      if (isSegmentLost === isLost) continue
+      this.#nextIsLost = isSegmentLost
       return [size, isLost]
     }
     return [limit, isLost]
@@ -85,7 +86,7 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     const { bandwidth, queue } = this.#link
     const now = this.#network.timing.now()
     const isLimited = bandwidth !== Infinity
-    const leavesAt = isLimited ? this.sender.queueTo(this.to, now).stream(now, size, bandwidth) : now
+    const leavesAt = isLimited ? this.sender.getOrAddQueue(this.to, now).addTcpData(now, size, bandwidth) : now
     if (arrive !== undefined && !this.#isCut()) {
       this.#lastArrival = Math.max(this.#lastArrival, leavesAt + this.latency())
       // Rounding can make the timer of a later packet fire first. To keep the packets in order, each timer delivers the
@@ -98,13 +99,15 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
 
   /** Sends a packet without payload, which can be lost. */
   signal(arrive: () => void): void {
-    if (!this.#drawLoss()) this.send(0, arrive)
+    const isLost = this.#drawLoss()
+    if (!isLost) this.send(0, arrive)
   }
 
   /** Calls `onReset` after a round trip if a firewall currently answers TCP packets on this link with a reset. */
   ifRejected(onReset: () => void): void {
-    if (!this.#link.rejectsTcp || this.#isSilent() || this.#drawLoss()) return
-    this.#network.timing.schedule(2 * this.latency(), onReset)
+    if (!this.#link.rejectsTcp || this.#dropsSilently()) return
+    const isLost = this.#drawLoss()
+    if (!isLost) this.#network.timing.schedule(2 * this.latency(), onReset)
   }
 
   readonly #arriveNext = (): void => {
@@ -122,11 +125,11 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   }
 
   #isCut(): boolean {
-    return this.#link.rejectsTcp || this.#isSilent()
+    return this.#link.rejectsTcp || this.#dropsSilently()
   }
 
   /** Whether packets are dropped without any answer, because of a firewall, a NAT, a partition or a crash. */
-  #isSilent(): boolean {
+  #dropsSilently(): boolean {
     const { partitions, routes } = this.#network
     return this.#link.blocksTcp || !routes.admits(this.#callee) || partitions.between(this.from, this.to) !== undefined
   }

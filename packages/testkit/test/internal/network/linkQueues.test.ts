@@ -10,59 +10,59 @@ const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.is
 describe("a link queue", () => {
   it("sends datagrams one after another, and is idle afterwards", () => {
     const queue = new LinkQueue()
-    assert.strictEqual(queue.datagram(5, 100, 1000, 1000), 105)
-    assert.strictEqual(queue.datagram(5, 50, 1000, 1000), 155)
+    assert.strictEqual(queue.addDatagram(5, 100, 1000, 1000), 105)
+    assert.strictEqual(queue.addDatagram(5, 50, 1000, 1000), 155)
     assert.isFalse(queue.isIdle(154))
     assert.isTrue(queue.isIdle(155))
-    assert.strictEqual(queue.datagram(200, 10, 1000, 1000), 210)
+    assert.strictEqual(queue.addDatagram(200, 10, 1000, 1000), 210)
   })
 
   it("refuses a datagram that exceeds its capacity", () => {
     const queue = new LinkQueue()
-    assert.strictEqual(queue.datagram(0, 100, 1000, 200), 100)
-    assert.strictEqual(queue.datagram(0, 100, 1000, 200), 200)
-    assert.isUndefined(queue.datagram(0, 1, 1000, 200))
-    assert.isUndefined(queue.datagram(50, 51, 1000, 200))
-    assert.strictEqual(queue.datagram(50, 50, 1000, 200), 250)
+    assert.strictEqual(queue.addDatagram(0, 100, 1000, 200), 100)
+    assert.strictEqual(queue.addDatagram(0, 100, 1000, 200), 200)
+    assert.strictEqual(queue.addDatagram(0, 1, 1000, 200), "LinkFull")
+    assert.strictEqual(queue.addDatagram(50, 51, 1000, 200), "LinkFull")
+    assert.strictEqual(queue.addDatagram(50, 50, 1000, 200), 250)
   })
 
   it("accepts any datagram while it is idle, even with a capacity of 0", () => {
     const queue = new LinkQueue()
-    assert.strictEqual(queue.datagram(0, 1000, 1000, 0), 1000)
-    assert.isUndefined(queue.datagram(999, 1, 1000, 0))
-    assert.strictEqual(queue.datagram(1000, 1, 1000, 0), 1001)
+    assert.strictEqual(queue.addDatagram(0, 1000, 1000, 0), 1000)
+    assert.strictEqual(queue.addDatagram(999, 1, 1000, 0), "LinkFull")
+    assert.strictEqual(queue.addDatagram(1000, 1, 1000, 0), 1001)
   })
 
   it("sends stream data after all earlier data", () => {
     const queue = new LinkQueue()
-    assert.strictEqual(queue.stream(0, 5000, 1000), 5000)
-    assert.strictEqual(queue.stream(0, 1000, 1000), 6000)
-    assert.strictEqual(queue.datagram(0, 500, 1000, Infinity), 6500)
-    assert.strictEqual(queue.stream(0, 0, 1000), 6500)
+    assert.strictEqual(queue.addTcpData(0, 5000, 1000), 5000)
+    assert.strictEqual(queue.addTcpData(0, 1000, 1000), 6000)
+    assert.strictEqual(queue.addDatagram(0, 500, 1000, Infinity), 6500)
+    assert.strictEqual(queue.addTcpData(0, 0, 1000), 6500)
   })
 
   it("a datagram waits behind all earlier datagrams, but behind no more stream data than half the queue capacity", () => {
     const queue = new LinkQueue()
-    queue.stream(0, 10_000, 1000)
-    assert.strictEqual(queue.datagram(0, 100, 1000, 1000), 600)
-    assert.strictEqual(queue.datagram(0, 100, 1000, 1000), 700)
-    assert.strictEqual(queue.datagram(5000, 100, 1000, 1000), 5600)
-    assert.strictEqual(queue.stream(5000, 0, 1000), 10_300)
+    queue.addTcpData(0, 10_000, 1000)
+    assert.strictEqual(queue.addDatagram(0, 100, 1000, 1000), 600)
+    assert.strictEqual(queue.addDatagram(0, 100, 1000, 1000), 700)
+    assert.strictEqual(queue.addDatagram(5000, 100, 1000, 1000), 5600)
+    assert.strictEqual(queue.addTcpData(5000, 0, 1000), 10_300)
   })
 
   it("keeps the number of waiting bytes when the bandwidth changes", () => {
     const queue = new LinkQueue()
-    queue.datagram(0, 1000, 1000, 2000)
-    assert.isUndefined(queue.datagram(500, 1501, 2000, 2000))
-    assert.strictEqual(queue.datagram(500, 1500, 2000, 2000), 500 + 250 + 750)
+    queue.addDatagram(0, 1000, 1000, 2000)
+    assert.strictEqual(queue.addDatagram(500, 1501, 2000, 2000), "LinkFull")
+    assert.strictEqual(queue.addDatagram(500, 1500, 2000, 2000), 500 + 250 + 750)
   })
 
   it("no delay is longer than a day", () => {
     const queue = new LinkQueue()
     const day = 86_400_000
-    assert.strictEqual(queue.stream(0, 1e9, Number.MIN_VALUE), day)
-    assert.strictEqual(queue.datagram(1, 1, 1e-300, Infinity), day + 1)
-    assert.strictEqual(queue.stream(2, 1, 1e300), 2)
+    assert.strictEqual(queue.addTcpData(0, 1e9, Number.MIN_VALUE), day)
+    assert.strictEqual(queue.addDatagram(1, 1, 1e-300, Infinity), day + 1)
+    assert.strictEqual(queue.addTcpData(2, 1, 1e300), 2)
   })
 
   it.prop(
@@ -78,11 +78,11 @@ describe("a link queue", () => {
         now += pause
         const last = sent.at(-1)?.[1] ?? 0
         if (isLeg) {
-          queue.stream(now, size, bandwidth)
+          queue.addTcpData(now, size, bandwidth)
           continue
         }
-        const leaves = queue.datagram(now, size, bandwidth, capacity)
-        if (leaves === undefined) continue
+        const leaves = queue.addDatagram(now, size, bandwidth, capacity)
+        if (leaves === "LinkFull") continue
         assert.isAtLeast(leaves + 1e-6, Math.max(now, last) + size * 1000 / bandwidth)
         sent.push([size, leaves])
         const waiting = sent.reduce((sum, [size, leaves]) => leaves > now ? sum + size : sum, 0)
@@ -96,10 +96,10 @@ describe("a link queue", () => {
 describe("link queues", () => {
   it("link queues are removed only while they are idle", () => {
     const queues = new LinkQueues()
-    queues.to(addressOf(0), 0).datagram(0, 10, 1, 1000)
-    for (let i = 1; i < 50 * minLimit; i++) queues.to(addressOf(i), i).datagram(i, 1, 1000, 1000)
+    queues.getOrAdd(addressOf(0), 0).addDatagram(0, 10, 1, 1000)
+    for (let i = 1; i < 50 * minLimit; i++) queues.getOrAdd(addressOf(i), i).addDatagram(i, 1, 1000, 1000)
     assert.isAtMost(queues.size, 2 * minLimit)
-    assert.isTrue(queues.to(addressOf(0), 9999).isIdle(10_000))
-    assert.isFalse(queues.to(addressOf(0), 9999).isIdle(9999))
+    assert.isTrue(queues.getOrAdd(addressOf(0), 9999).isIdle(10_000))
+    assert.isFalse(queues.getOrAdd(addressOf(0), 9999).isIdle(9999))
   })
 })
