@@ -57,6 +57,7 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
   eventually("convergence", options, (simulation) =>
     Effect.gen(function*() {
       if (yield* simulation.isAgreed) return
+      // Look for the first difference, so that the violation can name it.
       for (const name of simulation.running()) {
         const views = (yield* simulation.knownMembers(name)).filter(isLive)
         for (const { id: other, name: node } of runningNodes(simulation)) {
@@ -65,10 +66,9 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
           const isElsewhere = seen !== undefined && self !== undefined && seen.address !== self.address
           if (isElsewhere) return yield* Effect.fail(`${name} sees ${other} at ${seen.address}, not at ${self.address}`)
           if (seen?.status === "Alive" && seen.incarnation === self?.incarnation) continue
-          return yield* Effect.fail(
-            `${name} sees ${other} ${seen === undefined ? "as not there" : `as ${formatStatus(seen)}`}` +
-              (self === undefined ? "" : `, which is ${formatStatus(self)}`)
-          )
+          const seenStatus = seen === undefined ? "not there" : formatStatus(seen)
+          const ownStatus = self === undefined ? "" : `, which is ${formatStatus(self)}`
+          return yield* Effect.fail(`${name} sees ${other} as ${seenStatus}${ownStatus}`)
         }
         if (views.length !== simulation.running().length) return yield* Effect.fail("the nodes see different members")
       }
@@ -115,23 +115,17 @@ export const datagramSize = (options?: {
   watching("no datagram is too large", (simulation) => {
     const limit = options?.limit ?? 1400
     let problem: string | undefined
-    return Effect.as(
-      simulation.observe((event) => {
-        if (event._tag === "DatagramSent" && event.payload.length > limit) {
-          problem ??= `${event.from} sent ${event.payload.length} bytes, more than ${limit}`
-        }
-      }),
-      Effect.andThen(
-        Effect.suspend(() => problem === undefined ? Effect.void : Effect.fail(problem)),
-        ofMetrics(
-          simulation,
-          (series) =>
-            series.id === GossipMetrics.drops.id && series.attributes?.["reason"] === "TooLarge"
-              ? `${series.attributes["node"]} dropped a message that is too large for a datagram`
-              : undefined
-        )
-      )
-    )
+    const watchDatagrams = simulation.observe((event) => {
+      if (event._tag === "DatagramSent" && event.payload.length > limit) {
+        problem ??= `${event.from} sent ${event.payload.length} bytes, more than ${limit}`
+      }
+    })
+    const checkSent = Effect.suspend(() => problem === undefined ? Effect.void : Effect.fail(problem))
+    const checkDropped = ofMetrics(simulation, ({ attributes, id }) => {
+      const isTooLarge = id === GossipMetrics.drops.id && attributes?.["reason"] === "TooLarge"
+      return isTooLarge ? `${attributes["node"]} dropped a message that is too large for a datagram` : undefined
+    })
+    return Effect.as(watchDatagrams, Effect.andThen(checkSent, checkDropped))
   })
 
 /** The mailbox and the send queue of a node never exceed their capacities. */

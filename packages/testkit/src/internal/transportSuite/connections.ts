@@ -68,7 +68,10 @@ export const connections = (test: Register): void => {
       Effect.gen(function*() {
         const [a, b] = [yield* open(), yield* open()]
         let calls = 0
-        yield* b.accept((from, connection) => calls++ === 0 ? fail() : echo(from, connection))
+        yield* b.accept((from, connection) => {
+          calls++
+          return calls === 1 ? fail() : echo(from, connection)
+        })
         yield* assertRefused(a, b)
         assert.deepStrictEqual(yield* roundTrip(a, b.address, bytes(1)), bytes(1))
       }).pipe(Effect.provideService(References.MinimumLogLevel, "None")))
