@@ -1,4 +1,5 @@
 import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { Lifecycle } from "@effect-gossip/core/Lifecycle"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Duration, Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
@@ -60,6 +61,22 @@ describe("a leaving node", () => {
         })
       )
   )
+
+  it("still counts as leaving if a join ends during its handoff", () =>
+    run(
+      { nodes: 2, layer },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.inject(Fault.pause("n1", { for: "3 seconds" }))
+        yield* sim.on("n0", fill(1))
+        const joinDuringLeave = Effect.gen(function*() {
+          const membership = yield* Membership.Membership
+          yield* Effect.forkChild(membership.leave, { startImmediately: true })
+          yield* membership.join([(yield* membership.self).address])
+          return (yield* Lifecycle).isLeaving()
+        })
+        assert.isTrue(yield* sim.on("n0", joinDuringLeave))
+      })
+    ))
 
   it("finds a seed that has just restarted", () =>
     run(
