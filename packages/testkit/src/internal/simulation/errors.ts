@@ -155,7 +155,9 @@ export class Violated extends printableError(
   Schema.TaggedError<Violated>()("Violated", {
     invariant: Schema.String,
     problem: Schema.String,
-    at: Schema.Finite
+    at: Schema.Finite,
+    /** The `Error` with which the check has failed, such as a failed assertion. */
+    cause: Schema.optionalKey(Schema.Defect())
   })
 ) {
   override get message() {
@@ -249,7 +251,7 @@ export class SimulationError extends printableError(
     return this.reason.message
   }
 
-  /** The original error behind `Defect` or `NotStarted`, so that a test runner prints its stack trace. */
+  /** The original error behind `Defect`, `NotStarted` or `Violated`, so that a test runner prints its stack trace. */
   override get cause(): unknown {
     return this.reason.cause
   }

@@ -189,3 +189,20 @@ describe("a run that would check nothing", () => {
     assert.strictEqual(describeExit(Simulation.record(search).exit), "the program has run")
   })
 })
+
+describe("a violation", () => {
+  const error = new Error("the stock is negative")
+  const check = (): never => {
+    throw error
+  }
+
+  it.each([Invariant.always("a check", check), Invariant.ofEvents("a check of events", () => check)])(
+    "has the error of $name as its cause, so that the test shows its stack trace",
+    (invariant) => {
+      const exit = Simulation.runSyncExit({ nodes: 2, invariants: [invariant] }, () => Effect.void)
+      assert(Exit.isFailure(exit))
+      assert.match(describeExit(exit), /is violated after .*: the stock is negative$/)
+      assert.strictEqual((Cause.squash(exit.cause) as Error).cause, error)
+    }
+  )
+})
