@@ -159,6 +159,7 @@ export interface Model {
 // bounds
 // -----------------------------------------------------------------------------
 
+// If there are too many marks, actions or notes, the model keeps the latest, because a failure is at the end.
 const maxMarks = 20_000
 const maxActions = 5000
 /** Maximum number of notes, and of violated invariants. */
@@ -211,7 +212,7 @@ const marksOf = (events: Events, lanes: Lanes): Pick<Model, "looks" | "marks"> =
     if (mark === undefined) return []
     const lane = lanes.laneOf(mark.node)
     return lane === undefined ? [] : [{ ...mark, lane, at: round(event.at) }]
-  }).slice(0, maxMarks)
+  }).slice(-maxMarks)
   const kinds = [...new Set(kept.map(({ kind }) => kind))]
   const looks = kinds.map((kind): MarkLook => {
     const { colour, glyph, weight } = lookOf(kind)
@@ -268,7 +269,7 @@ const faultsOf = (events: Events, lanes: Lanes, endOfRun: number): ReadonlyArray
 
 const notesOf = (events: Events, lanes: Lanes): Model["notes"] =>
   events.filter((event) => event._tag === "Note")
-    .slice(0, maxFlags)
+    .slice(-maxFlags)
     .map(({ at, text }) => ({ at: round(at), text: shorten(lanes.withNames(text)) }))
 
 const violationsOf = (events: Events): Model["violations"] =>

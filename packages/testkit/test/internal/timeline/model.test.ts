@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Models from "../../../src/internal/timeline/model.ts"
 import { maxArrows } from "../../../src/internal/timeline/traffic.ts"
 import type { SimulationEvent } from "../../../src/SimulationEvent.ts"
-import { address, datagram, everything, frame, ping, started, suspect, timeline } from "./fixture.ts"
+import { address, believes, datagram, everything, frame, ping, started, suspect, timeline } from "./fixture.ts"
 
 const arrowsOf = (events: ReadonlyArray<SimulationEvent>) => {
   const model = Models.make(timeline(events))
@@ -144,6 +144,19 @@ describe("timeline/model", () => {
     ]))
     assert.strictEqual(model.end, 10_000)
     assert.strictEqual(model.marks.length, 1)
+  })
+
+  it("keeps the most recent marks and notes when there are too many, because a failure is at the end", () => {
+    const times = Array.from({ length: 20_005 }, (_, at) => at)
+    const { marks, notes } = Models.make(
+      timeline(
+        times.flatMap((
+          at
+        ): Array<SimulationEvent> => [believes("a", "b", "Suspected", at), { _tag: "Note", at, text: "a note" }])
+      )
+    )
+    assert.deepStrictEqual([marks.length, marks.at(-1)!.at], [20_000, 20_004])
+    assert.deepStrictEqual([notes.length, notes.at(-1)!.at], [2000, 20_004])
   })
 
   it("keeps only the most recent arrows when there are too many", () => {
