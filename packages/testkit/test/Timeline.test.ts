@@ -205,3 +205,12 @@ describe("the recorder of a timeline", () => {
     assert.deepStrictEqual(event?._tag === "DatagramSent" ? event.payload : undefined, frame(ping(1, "b")))
   })
 })
+
+describe("the legend of a timeline", () => {
+  it("gives a word of narrow letters less room than one of wide letters", () => {
+    const svg = Timeline.svg(everything)
+    const startOf = (word: string) =>
+      Number(new RegExp(`<text class="f-soft" x="([\\d.]+)"[^>]*>${word}<`).exec(svg)![1])
+    assert.isBelow(startOf("resume") - startOf("start"), startOf("leave") - startOf("pause") - 1)
+  })
+})

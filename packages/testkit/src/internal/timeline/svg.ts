@@ -3,7 +3,7 @@ import { draw, type Layer } from "./draw.ts"
 import type { View } from "./layout.ts"
 import { legendOrder, type Model, routine, summary } from "./model.ts"
 import { actions, changes, type Colour, colours, type Glyph, glyphs, processEvents } from "./palette.ts"
-import type { Shape } from "./shapes.ts"
+import { type Shape, widthOf } from "./shapes.ts"
 import { count, escape, many, seconds } from "./text.ts"
 
 /** Options of the picture. */
@@ -108,9 +108,6 @@ const rules = (theme: keyof typeof themes): string =>
 const style = `<style>text{font-family:ui-sans-serif,system-ui,"Segoe UI",Roboto,"DejaVu Sans",sans-serif}` +
   `.bold{font-weight:600}.halo{stroke-width:3px;stroke-linejoin:round;paint-order:stroke}` +
   `${rules("light")}@media (prefers-color-scheme:dark){${rules("dark")}}</style>`
-
-// Estimates the width of a text in pixels. It assumes DejaVu Sans, which is wider than most fonts.
-const widthOf = (text: string, size: number): number => text.length * size * 0.6
 
 /** Places items in lines of limited width. */
 const flow = (
