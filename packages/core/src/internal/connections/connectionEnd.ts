@@ -16,6 +16,7 @@ import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
 import { ByteQueue } from "../collections/byteQueue.ts"
+import { toUtf8 } from "../encoding/bytes.ts"
 
 /**
  * The signals that one end of a connection sends to the other end. `data` and `close` must arrive in order.
@@ -36,8 +37,6 @@ export interface Wire {
 
 /** The codes of a `Socket.CloseEvent` for a close and for a reset, as in WebSocket (RFC 6455 §7.4.1). */
 export const closeCodes = { normal: 1000, abnormal: 1006 }
-
-const encoder = new TextEncoder()
 
 /**
  * Offers a `Socket` that follows the rules of `Transport.Connection`. As on a TCP connection, `close` and `reset` are
@@ -148,7 +147,7 @@ export class ConnectionEnd {
   #write(chunks: NonEmptyReadonlyArray<Uint8Array | string>): Effect.Effect<void, Socket.SocketError> {
     return Effect.suspend(() => {
       if (this.#state !== "Open") return this.#fail()
-      for (const chunk of chunks) this.#unsent.push(typeof chunk === "string" ? encoder.encode(chunk) : chunk)
+      for (const chunk of chunks) this.#unsent.push(typeof chunk === "string" ? toUtf8(chunk) : chunk)
       const total = this.#sent + this.#unsent.size
       this.#flush()
       const drained: Effect.Effect<void, Socket.SocketError> = Effect.suspend(() =>

@@ -1,11 +1,12 @@
 /** Fields that several kinds of messages share. */
 import * as Schema from "effect/Schema"
+import { toUtf8 } from "./bytes.ts"
 
 /** Maximum size of the name of a node, in bytes of UTF-8. */
 export const maxNodeIdSize = 128
 
 /** Maximum size of the name of a cluster, in bytes of UTF-8. */
-export const maxClusterNameSize = 128
+const maxClusterNameSize = 128
 
 /**
  * Maximum size of the metadata of a member in bytes, as in HashiCorp's memberlist (`MetaMaxSize`). A message that
@@ -13,7 +14,6 @@ export const maxClusterNameSize = 128
  */
 export const maxMetadataSize = 512
 
-const utf8 = new TextEncoder()
 const printableAscii = /^[\x21-\x7e]+$/
 const printable = /^[^\s\p{C}]+$/u
 
@@ -22,7 +22,7 @@ const isName = (maxSize: number) =>
   Schema.makeFilter((text: string) => {
     const isValid = printableAscii.test(text)
       ? text.length <= maxSize
-      : printable.test(text) && utf8.encode(text).length <= maxSize
+      : printable.test(text) && toUtf8(text).length <= maxSize
     return isValid || `a name of 1 to ${maxSize} bytes of UTF-8, without spaces and control characters`
   })
 
