@@ -15,6 +15,7 @@ const withoutSources = new Set([
   "planted",
   "schemas",
   "suite",
+  "support",
   "wire"
 ])
 

@@ -59,15 +59,19 @@ const rows: Record<string, Record<string, ReadonlyArray<Release>>> = {
   "remove a field": {
     optional: remove(Schema.optional(Schema.String)),
     optionalKey: remove(Schema.optionalKey(Schema.String))
-  },
-  "make a check stricter": {
+  }
+}
+
+/** The examples for the changes that have a section of their own. */
+const sections: typeof rows = {
+  "Make a check stricter": {
     integers: [
       release({ x: Schema.Finite }, { x: 29.5 }),
       release({ x: Schema.Finite }, { x: 30 }),
       release({ x: Schema.Int }, { x: 31 })
     ]
   },
-  "rename a field, or change its type": {
+  "Change the type of a field": {
     "a new name": replace(Schema.Int, 15),
     "a new type": replace(Schema.String, "15.00")
   }
@@ -78,7 +82,7 @@ const assertReadsKnownFields = (reader: Release, writer: Release) => {
   assert.deepStrictEqual(transfer(writer.schema, writer.writes, reader.schema), everywhere(Object.fromEntries(known)))
 }
 
-describe.each(Object.entries(rows))("%s", (_, examples) => {
+describe.each(Object.entries({ ...rows, ...sections }))("%s", (_, examples) => {
   for (const [name, releases] of Object.entries(examples)) {
     for (let deploy = 1; deploy < releases.length; deploy++) {
       const before = releases[deploy - 1]!
