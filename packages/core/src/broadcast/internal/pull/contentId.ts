@@ -26,5 +26,8 @@ export const contentId = (
   // spaces are unambiguous separators, because topic names and node names contain no white space
   const text = `${topic} ${origin} ${publishedAt} ${strategy} ${Hex.encode((cipher?.sha256 ?? sha256)(payload))}`
   const hash = new DataView(sha256(toUtf8(text)).buffer)
-  return (hash.getUint32(0) >>> 11) * 0x1_0000_0000 + hash.getUint32(4)
+  // The id of a rumor has 53 bits.
+  const high21Bits = hash.getUint32(0) >>> 11
+  const low32Bits = hash.getUint32(4)
+  return high21Bits * 0x1_0000_0000 + low32Bits
 }

@@ -48,9 +48,11 @@ class DirectMail implements StrategyInstance {
   }
 
   onRumor(rumor: Rumor, { from }: Arrival): void {
-    if (from !== undefined) return
+    const isOwn = from === undefined
+    if (!isOwn) return
     this.#mailings.set(rumor.id, { rumor, peers: this.#allMembers(), next: 0 })
-    if (this.#mailings.size === 1) this.onRound()
+    const isFirstInQueue = this.#mailings.size === 1
+    if (isFirstInQueue) this.#sendBurst()
     if (this.#mailings.size > 0) this.#host.requestRounds()
   }
 
@@ -64,6 +66,11 @@ class DirectMail implements StrategyInstance {
   }
 
   onRound(): boolean {
+    return this.#sendBurst()
+  }
+
+  /** Sends as many messages as this round still allows. Returns whether further messages wait. */
+  #sendBurst(): boolean {
     const { round } = this.#host
     if (this.#round !== round) {
       this.#round = round
@@ -71,8 +78,11 @@ class DirectMail implements StrategyInstance {
     }
     for (const mailing of this.#mailings.values()) {
       const { peers, rumor } = mailing
-      for (; this.#left > 0 && mailing.next < peers.length; this.#left--) {
-        this.#host.push(peers[mailing.next++]!.address, rumor)
+      while (this.#left > 0 && mailing.next < peers.length) {
+        const { address } = peers[mailing.next]!
+        mailing.next++
+        this.#host.push(address, rumor)
+        this.#left--
       }
       if (mailing.next < peers.length) return true
       this.#mailings.delete(rumor.id)

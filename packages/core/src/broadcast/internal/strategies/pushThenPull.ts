@@ -90,7 +90,8 @@ class PushThenPull implements StrategyInstance {
   /** The rumors that this node is spreading, in order of arrival. */
   readonly #active = new IdMap<ActiveRumor>()
   readonly #pulls = pullQuota()
-  #pullsIn = NaN
+  /** The round for which `#pulls` counts. */
+  #quotaRound = NaN
 
   constructor(settings: Settings, host: Host) {
     this.#settings = settings
@@ -120,6 +121,7 @@ class PushThenPull implements StrategyInstance {
         this.#active.delete(rumor.id)
         this.#host.lazyPush(rumor, lazyPushes(members.size + 1, this.#settings.extra))
       } else if (round - arrivedIn > 2 * pullRounds(pushing)) {
+        // The rumor outlasts its pull phase here, so that `#pull` still lists it for the peers that have got it later.
         this.#active.delete(rumor.id)
       }
     }
@@ -145,17 +147,20 @@ class PushThenPull implements StrategyInstance {
     if (message._tag !== "Pull") return
     const { members, round } = this.#host
     const pushing = pushRounds(members.size + 1)
-    if (this.#pullsIn !== round) {
-      this.#pullsIn = round
+    if (this.#quotaRound !== round) {
+      this.#quotaRound = round
       this.#pulls.reset()
     }
     if (!this.#pulls.take(from)) return this.#host.drop("TooManyPulls")
     const have = new IdSet(message.have === undefined ? [] : unpackIds(message.have))
-    const since = have.size < maxHave ? -Infinity : this.#earliest(have)
+    const isListComplete = have.size < maxHave
+    const since = isListComplete ? -Infinity : this.#earliest(have)
     let room = maxPulled
     for (const { arrivedIn, rounds, rumor } of this.#active.values()) {
       if (room === 0) return
-      if (have.has(rumor.id) || rumor.localPublishTime < since || round - arrivedIn > pullRounds(pushing)) continue
+      const mayPeerHaveIt = have.has(rumor.id) || rumor.localPublishTime < since
+      const isPullPhaseOver = round - arrivedIn > pullRounds(pushing)
+      if (mayPeerHaveIt || isPullPhaseOver) continue
       // As in the paper, do not answer with a rumor that is still in its push phase, or that has arrived in this round.
       if (arrivedIn >= round || rounds + round - arrivedIn <= pushing) continue
       room--

@@ -249,7 +249,9 @@ class RumorMongering implements StrategyInstance {
       // that too: such a rumor is only announced, and a peer that already has it does not respond.
       if (!wasKnown && !(rumor.isLarge && isSent)) return false
     } else if (!isSent) return false
-    return stop === "counter" ? ++hot.counter >= k : this.#host.random.nextDoubleUnsafe() * k < 1
+    if (stop === "coin") return this.#host.random.nextDoubleUnsafe() * k < 1
+    hot.counter++
+    return hot.counter >= k
   }
 
   #contact(to: Address): void {
@@ -285,6 +287,7 @@ class RumorMongering implements StrategyInstance {
       if (rumors.length === maxPerContact) break
     }
     if (rumors.length < this.#hot.size) {
+      // Setting a key again moves it to the end of a `RecentMap`, so the next contact begins with the other rumors.
       for (const hot of rumors) {
         this.#hot.set(hot.rumor.id, hot)
       }
