@@ -81,8 +81,10 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
     ...totals,
     compact: (entries) => {
       const total = sum(last(entries))
-      const { dot } = entries.reduce((oldest, entry) => entry.dot.incarnation < oldest.dot.incarnation ? entry : oldest)
-      return isTooLarge(total) ? entries : [{ dot, payload: total }]
+      const oldestAnchor = entries.reduce((oldest, entry) =>
+        entry.dot.incarnation < oldest.dot.incarnation ? entry : oldest
+      )
+      return isTooLarge(total) ? entries : [{ dot: oldestAnchor.dot, payload: total }]
     }
   })
   const store = {
@@ -96,8 +98,10 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
     change: ({ context, store }, replica, next) => {
       const own = store.filter(({ dot }) => isSameReplica(dot, replica))
       const dot = nextDot(context, replica)
+      const anchorIfAny = own.slice(0, 1)
+      const previousTotal = own.at(-1)?.payload ?? totals.zero
       return {
-        store: [...own.slice(0, 1), { dot, payload: next(own.at(-1)?.payload ?? totals.zero) }],
+        store: [...anchorIfAny, { dot, payload: next(previousTotal) }],
         context: of([...own.map(({ dot }) => dot), dot])
       }
     }
