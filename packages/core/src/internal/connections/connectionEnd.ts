@@ -103,7 +103,8 @@ export class ConnectionEnd {
   #onData(bytes: Uint8Array): void {
     if (this.#hasEnded || bytes.length === 0) return
     this.#received += bytes.length
-    if (this.#received > this.#window) return this.reset()
+    const exceedsCredit = this.#received > this.#window
+    if (exceedsCredit) return this.reset()
     this.#unread.push(bytes)
     // A closing end discards the bytes, but still gives credit for them. Otherwise two closing ends could wait for each
     // other's credit for ever.
@@ -137,7 +138,9 @@ export class ConnectionEnd {
   #takeUnread(): Array<Uint8Array> {
     const chunks = this.#unread.splice(0)
     const count = this.#received
-    if (count >= this.#window / 4 && !this.#hasEnded) {
+    // Give credit in batches, so that a small read does not cost a signal.
+    const isCreditDue = count >= this.#window / 4
+    if (isCreditDue && !this.#hasEnded) {
       this.#received = 0
       this.peer?.credit(count)
     }
