@@ -19,7 +19,7 @@ import { maxSections, type Section } from "./messages.ts"
 import type { Pinging } from "./pinging.ts"
 
 /** As in Redis, a message has sections for a tenth of the members, but for at least 3 members. */
-const share = 10
+const membersPerSection = 10
 const minSections = 3
 
 /**
@@ -101,13 +101,13 @@ export class Sections {
     }
     // Count the members that a section can describe: all live ones except this node and the receiver.
     const described = clusterSize - (to.isGone ? 1 : 2)
-    const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / share)), described)
+    const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / membersPerSection)), described)
     const others = newcomers.filter((entry) => entry !== to)
     const isEligible = (entry: Entry) => entry !== to && this.#pinging.hasAnswered(entry) && !newcomers.includes(entry)
     if (others.length < wanted) others.push(...this.#bus.state.choosePeers(wanted - others.length, isEligible))
-    // Keep room for the first of the other members, so that many PFAIL members do not displace them all.
-    const least = others.slice(0, minSections).reduce((sum, { state }) => sum + sizeOf(state), 0)
-    const reserved = Math.min(least, Math.floor(room / 2))
+    // Keep room for `minSections` of the other members, so that many PFAIL members do not displace them all.
+    const sizeOfMinSections = others.slice(0, minSections).reduce((sum, { state }) => sum + sizeOf(state), 0)
+    const reserved = Math.min(sizeOfMinSections, Math.floor(room / 2))
     const failing = [...this.#failing(to)]
     const peer = this.#pinging.peer(to)
     const inTurn = peer !== undefined && failing.length > 1 ? continueAfter(failing, peer.lastReported) : failing

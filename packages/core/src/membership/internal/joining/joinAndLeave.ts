@@ -95,7 +95,9 @@ export class JoinAndLeave {
   completeLeaveIfSent(): void {
     const state = this.#state
     if (state.phase !== "leaving") return
-    if (state.clusterSize > 0 && !this.#steps.hasSentLeave()) return
+    // This node already has the status `Left`, so `clusterSize` counts only the other members.
+    const hasLivePeers = state.clusterSize > 0
+    if (hasLivePeers && !this.#steps.hasSentLeave()) return
     state.phase = "left"
     this.#completeLeave()
   }
