@@ -5,6 +5,7 @@
  * The origin learns of the arrival in two ways. The member may send an ack as soon as it gets the canary. The origin
  * also sends queries, which ask for how long the member has had the canary. A reply with that time is a reading.
  */
+
 /** The reply to a query, from a member that has the canary. Times are in milliseconds. */
 export interface Reading {
   readonly askedAt: number
@@ -28,6 +29,10 @@ const maxReadings = 8
 
 /** The origin repeats a query whose round trip was implausibly slow, until it has this many readings. */
 const maxRepeats = 4
+
+/** Two special values of `Arrival.nextQueryAt`. */
+const atOnce = 0
+const never = Infinity
 
 const roundTripOf = ({ answeredAt, askedAt }: Reading): number => answeredAt - askedAt
 
@@ -69,7 +74,7 @@ export class Arrival {
    * Returns the readings whose round trip is at most about twice the fastest one. In the others, the query or the reply
    * has waited somewhere, for example at a paused member.
    */
-  #prompt(): ReadonlyArray<Reading> {
+  #promptReadings(): ReadonlyArray<Reading> {
     const fastest = Math.min(...this.#readings.map(roundTripOf))
     return this.#readings.filter((reading) => roundTripOf(reading) <= 2 * fastest + 1)
   }
@@ -96,18 +101,20 @@ export class Arrival {
 
   /** Returns the earliest time for the next useful query. Returns `Infinity` if the estimate is final. */
   get nextQueryAt(): number {
-    if (this.needsRepeat) return 0
-    if (this.#roundTrip() !== undefined || this.#readings.length === maxReadings) return Infinity
-    const prompt = this.#prompt()
-    if (prompt.length === 0) return 0
+    if (this.needsRepeat) return atOnce
+    if (this.#roundTrip() !== undefined || this.#readings.length === maxReadings) return never
+    const prompt = this.#promptReadings()
+    if (prompt.length === 0) return atOnce
     const { askedAt, held } = prompt[0]!
     // The baseline is the time between two readings. Make it as long as `held`, within its bounds. For example, if the
     // member has had the canary for 1 s at the first reading, the estimate extrapolates 1 s back. Readings that are
     // only 100 ms apart would magnify the jitter of the network ten times.
     const baseline = Math.min(maxBaseline, Math.max(minBaseline, held))
     const dueAt = Math.max(this.#confirmedAt!, askedAt + baseline)
-    if (prompt.at(-1)!.askedAt >= dueAt) return Infinity
-    return this.#hasAck && prompt[0]!.isDirect ? 0 : dueAt
+    const spansBaseline = prompt.at(-1)!.askedAt >= dueAt
+    if (spansBaseline) return never
+    const lacksOnlyRoundTrip = this.#hasAck && prompt[0]!.isDirect
+    return lacksOnlyRoundTrip ? atOnce : dueAt
   }
 
   /**
@@ -116,17 +123,17 @@ export class Arrival {
    */
   get estimate(): number | undefined {
     if (this.#confirmedAt === undefined) return undefined
-    const estimate = this.#unbounded(this.#confirmedAt)
+    const estimate = this.#unboundedEstimate(this.#confirmedAt)
     if (estimate > 0) return Math.min(this.#confirmedAt, estimate)
     // An estimate of 0 or less means that the queries have waited for a busy process. Return half of the fastest round
     // trip instead, because the canary has needed at least that long.
     return Math.min(this.#confirmedAt, ...this.#readings.map(roundTripOf)) / 2
   }
 
-  #unbounded(confirmedAt: number): number {
+  #unboundedEstimate(confirmedAt: number): number {
     const roundTrip = this.#roundTrip()
     if (roundTrip !== undefined) return confirmedAt - roundTrip / 2
-    const prompt = this.#prompt()
+    const prompt = this.#promptReadings()
     if (prompt.length === 0) return confirmedAt
     const [first, last] = [prompt[0]!, prompt.at(-1)!]
     const scale = last.held > first.held ? (middleOf(last) - middleOf(first)) / (last.held - first.held) : 1
