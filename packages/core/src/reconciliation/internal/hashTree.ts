@@ -31,7 +31,9 @@ export interface Slots {
 }
 
 interface Level {
+  /** The number of items below each node. */
   readonly counts: Uint32Array
+  /** The XOR of the items below each node. Node `n` has its upper 32 bits at `2 * n`, and the rest at `2 * n + 1`. */
   readonly sums: Uint32Array
 }
 
@@ -80,7 +82,8 @@ export class HashTree {
   add(slot: number): void {
     this.#toggle(slot, 1)
     this.#link(slot)
-    if (this.size > partsPerRange * width(this.#depth)) this.#rebuild(this.#depth + 1)
+    const areLeavesCrowded = this.size > partsPerRange * width(this.#depth)
+    if (areLeavesCrowded) this.#rebuild(this.#depth + 1)
   }
 
   remove(slot: number): void {
@@ -92,7 +95,8 @@ export class HashTree {
     if (before === none) this.#heads[leaf] = after
     else nexts[before] = after
     if (after !== none) previous[after] = before
-    if (4 * this.size < width(this.#depth)) this.#rebuild(this.#depth - 1)
+    const areLeavesMostlyEmpty = 4 * this.size < width(this.#depth)
+    if (areLeavesMostlyEmpty) this.#rebuild(this.#depth - 1)
   }
 
   /** Returns the number of items in a range. */
@@ -141,14 +145,14 @@ export class HashTree {
 
   #forEachOfLeaf(path: Path, f: (slot: number) => void): void {
     const { highs, lows, nexts, positions } = this.#slots()
+    // A path runs through three words of 32 bits, each of which covers 8 levels: `position`, `high` and `low`.
     const [forPosition, forHigh, forLow] = [mask(path.depth), mask(path.depth - 8), mask(path.depth - 16)]
     for (let slot = this.#heads[nodeAt(path.position, this.#depth)]!; slot !== none; slot = nexts[slot]!) {
       this.visits++
-      if (
-        ((positions[slot]! ^ path.position) & forPosition) === 0 &&
+      const isInRange = ((positions[slot]! ^ path.position) & forPosition) === 0 &&
         ((highs[slot]! ^ path.high) & forHigh) === 0 &&
         ((lows[slot]! ^ path.low) & forLow) === 0
-      ) f(slot)
+      if (isInRange) f(slot)
     }
   }
 
