@@ -26,12 +26,14 @@ export interface StoredBatch extends Batch {
   readonly isConsistent?: boolean
 }
 
+const kinds = { withoutMeta: 0, consistentMeta: 1, inconsistentMeta: 2 } as const
+
 export const encode = ({ isConsistent = true, meta, puts, removes }: StoredBatch): Uint8Array => {
   let size = 1 + numberSize(puts.length) + numberSize(removes.length) + (meta === undefined ? 0 : sizeOf(meta))
   for (const [key, record] of puts) size += sizeOf(key) + sizeOf(record)
   for (const key of removes) size += sizeOf(key)
-  const metaFlag = isConsistent ? 1 : 2
-  const writer = new Writer(size).byte(meta === undefined ? 0 : metaFlag)
+  const kindWithMeta = isConsistent ? kinds.consistentMeta : kinds.inconsistentMeta
+  const writer = new Writer(size).byte(meta === undefined ? kinds.withoutMeta : kindWithMeta)
   if (meta !== undefined) writer.bytes(meta)
   writer.number(puts.length)
   for (const [key, record] of puts) writer.bytes(key).bytes(record)
@@ -49,13 +51,13 @@ export const decode = (bytes: Uint8Array): StoredBatch => {
   // copy the bytes, because a view would keep the complete file in memory
   const read = () => reader.bytes().slice()
   const kind = reader.byte()
-  const meta = kind === 0 ? undefined : read()
+  const meta = kind === kinds.withoutMeta ? undefined : read()
   const puts: Array<readonly [Uint8Array, Uint8Array]> = []
   for (let left = reader.number(); left > 0; left--) puts.push([read(), read()])
   const removes: Array<Uint8Array> = []
   for (let left = reader.number(); left > 0; left--) removes.push(read())
   if (!reader.isAtEnd) throw new Malformed("no bytes after the batch")
-  return { puts, removes, meta, isConsistent: kind !== 2 }
+  return { puts, removes, meta, isConsistent: kind !== kinds.inconsistentMeta }
 }
 
 /** Approximate size of an entry without its key and its record, in bytes. */

@@ -79,7 +79,7 @@ export const make = Effect.fnUntraced(
     const holder = Option.match(self, { onNone: () => [], onSome: ({ pid, start, system }) => [system, pid, start] })
     let state: LockState = { _tag: "NotHeld" }
     let confirmedAt = -Infinity
-    const confirmed = Effect.map(Clock.currentTimeMillis, (now) => {
+    const recordConfirmation = Effect.map(Clock.currentTimeMillis, (now) => {
       confirmedAt = now
     })
 
@@ -144,18 +144,20 @@ export const make = Effect.fnUntraced(
         if (created.failure.reason._tag !== "AlreadyExists") return yield* Effect.fail(created.failure)
         const found = yield* read
         if (found === undefined) continue
-        if (found === "" && state._tag === "HeldWithoutContent") {
+        const isOwnEmptyFile = found === "" && state._tag === "HeldWithoutContent"
+        if (isOwnEmptyFile) {
           yield* remove(found)
           continue
         }
-        if (isOwnFile(state, found) && parseLockFile(found).inode === inodeOf(yield* info)) return
+        const isAlreadyHeld = isOwnFile(state, found) && parseLockFile(found).inode === inodeOf(yield* info)
+        if (isAlreadyHeld) return
         const isHolderRunning = (yield* isAlive(found)) ?? (yield* watcher.isTouched(path))
         if (isHolderRunning) return yield* inUse(parseLockFile(found).pid)
         yield* remove(found)
       }
       return yield* inUse(undefined)
     })
-    const acquire = Effect.andThen(take, confirmed)
+    const acquire = Effect.andThen(take, recordConfirmation)
     const confirm = Effect.flatMap(
       Clock.currentTimeMillis,
       (now) => Math.abs(now - confirmedAt) < staleAfter / 2 ? Effect.void : acquire
@@ -167,7 +169,7 @@ export const make = Effect.fnUntraced(
       if (state._tag === "HeldWithoutContent") yield* acquire
       const now = (yield* Clock.currentTimeMillis) / 1000
       yield* fs.utimes(path, now, now)
-      yield* confirmed
+      yield* recordConfirmation
     }).pipe(Effect.ignore)
 
     yield* Effect.acquireRelease(
@@ -186,6 +188,9 @@ export const make = Effect.fnUntraced(
 const inodeOf = (info: FileSystem.File.Info | undefined): string =>
   info === undefined || Option.isNone(info.ino) ? "" : String(info.ino.value)
 
+/** The start time is field 22 of `/proc/<pid>/stat`. This index counts from field 4, which follows the state. */
+const startTimeIndex = 18
+
 /** Finds a running process in `/proc`. */
 const processOf = Effect.fnUntraced(function*(fs: FileSystem.FileSystem, name: string) {
   const boot = yield* fs.readFileString("/proc/sys/kernel/random/boot_id")
@@ -195,5 +200,9 @@ const processOf = Effect.fnUntraced(function*(fs: FileSystem.FileSystem, name: s
   const [state, ...fields] = stat.slice(stat.lastIndexOf(")") + 2).split(" ")
   // a killed process remains as a zombie until its parent reads the exit code
   if (state === "Z" || state === "X") return yield* Effect.fail("ended")
-  return { system: `${boot.trim()} ${namespace}`, pid: stat.split(" ")[0]!, start: fields[18]! } satisfies Process
+  return {
+    system: `${boot.trim()} ${namespace}`,
+    pid: stat.split(" ")[0]!,
+    start: fields[startTimeIndex]!
+  } satisfies Process
 })

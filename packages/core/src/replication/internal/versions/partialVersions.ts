@@ -39,8 +39,10 @@ export const packVersions = (own: VersionVector, clock: ReplicaClock, theirs = o
     return isAfter(row, other) || isAfter(other, row)
   }
   const rows = [...own.rows()].filter(mayDiffer)
-  return own.size - rows.length >= minOmitted &&
-      (theirs === own || combine(own.prunedUpTo, rows, theirs).hash === own.hash)
+  const omitsEnough = own.size - rows.length >= minOmitted
+  if (!omitsEnough) return { versions: own.pack() }
+  const canReceiverComplete = theirs === own || combine(own.prunedUpTo, rows, theirs).hash === own.hash
+  return canReceiverComplete
     ? { versions: packDots(rows, own.prunedUpTo), versionsHash: own.hash }
     : { versions: own.pack() }
 }
