@@ -39,6 +39,7 @@ class Sfc32 implements Random.Random {
     this.#a = hashString(name, 0x9e3779b9)
     this.#b = hashString(name, 0x243f6a88)
     this.#c = hashString(name, 0xb7e15162)
+    // Discard the first numbers, so that the three parts of the state are well mixed.
     for (let i = 0; i < 15; i++) this.#next()
   }
 
@@ -52,6 +53,7 @@ class Sfc32 implements Random.Random {
   }
 
   nextDoubleUnsafe(): number {
+    // Join 27 and 26 random bits to the 53 bits of a double, and divide by 2^53.
     const high = this.#next() >>> 5
     const low = this.#next() >>> 6
     return (high * 0x4000000 + low) / 0x20000000000000

@@ -120,11 +120,12 @@ export class Routes {
     if (this.#nats.size === 0 && this.#owners.size === 0) return { _tag: "Routed", source: from, target: to }
     this.#nats.get(from)?.contacts.set(to, now)
     const source = this.#sourceOf(from, to)
-    const inside = this.#insides.get(to)
-    const target = inside ?? this.identityOf(to)
+    const behindNat = this.#insides.get(to)
+    const target = behindNat ?? this.identityOf(to)
     if (target === undefined) return { _tag: "Dropped", reason: "NoSuchAddress" }
-    const contact = this.#nats.get(target)?.contacts.get(source) ?? -Infinity
-    const isAdmitted = inside === undefined ? this.admits(target) : now - contact <= natTimeout
+    const lastSentToSource = this.#nats.get(target)?.contacts.get(source) ?? -Infinity
+    const isReply = now - lastSentToSource <= natTimeout
+    const isAdmitted = behindNat === undefined ? this.admits(target) : isReply
     return isAdmitted ? { _tag: "Routed", source, target } : { _tag: "Dropped", reason: "Nat" }
   }
 

@@ -86,7 +86,7 @@ export class TcpFlow {
   #inFlight = 0
   #mostInFlight = 0
   #window = initialWindow
-  #threshold = Infinity
+  #slowStartThreshold = Infinity
   /**
    * The number of the first flight that was sent after the last reduction of the congestion window. Flights with lower
    * numbers no longer change the window. For example, if three flights in a row are lost, the first loss reduces the
@@ -95,7 +95,7 @@ export class TcpFlow {
   #recoveryEnd = 0
 
   #roundTrip: number
-  #variation: number
+  #roundTripVariation: number
   /** The number of probes since the last acknowledgement. */
   #probes = 0
   #probeTimer: Timer | undefined
@@ -108,7 +108,7 @@ export class TcpFlow {
     this.#path = path
     this.#timing = timing
     this.#roundTrip = roundTrip
-    this.#variation = roundTrip / 2
+    this.#roundTripVariation = roundTrip / 2
   }
 
   write(count: number): void {
@@ -132,6 +132,7 @@ export class TcpFlow {
     if (this.#isStopped) return
     // After a retransmission timeout, send only probes until the peer answers.
     while (!this.#hasTimedOut && this.#queueTimer === undefined) {
+      // Send lost bytes again before any new ones.
       const range = this.#lost[0] ?? { start: this.#sent, end: this.#written }
       const space = Math.ceil((this.#window - this.#inFlight) / segmentSize) * segmentSize
       if (space <= 0 || range.start === range.end) break
@@ -188,7 +189,7 @@ export class TcpFlow {
   #onAcknowledged({ number }: Flight, position: number, sentAt: number): void {
     // Update the smoothed round-trip time and its variation, as in RFC 6298.
     const error = this.#timing.now() - sentAt - this.#roundTrip
-    this.#variation += (Math.abs(error) - this.#variation) / 4
+    this.#roundTripVariation += (Math.abs(error) - this.#roundTripVariation) / 4
     this.#roundTrip += error / 8
 
     while (this.#flights.length > 0 && this.#flights[0]!.number <= number) {
@@ -208,14 +209,15 @@ export class TcpFlow {
   }
 
   #growWindow(count: number): void {
-    const step = this.#window < this.#threshold ? count : segmentSize * count / this.#window
+    const isSlowStart = this.#window < this.#slowStartThreshold
+    const step = isSlowStart ? count : segmentSize * count / this.#window
     // Limit the growth to twice the peak number of unacknowledged bytes, so that an unused window does not grow.
     this.#window = Math.max(this.#window, Math.min(this.#window + step, 2 * this.#mostInFlight))
   }
 
   #reduceWindow(): void {
-    this.#threshold = Math.max(minWindow, decrease * this.#window)
-    this.#window = this.#hasTimedOut ? minWindow : this.#threshold
+    this.#slowStartThreshold = Math.max(minWindow, decrease * this.#window)
+    this.#window = this.#hasTimedOut ? minWindow : this.#slowStartThreshold
     this.#recoveryEnd = this.#flightCount
   }
 
@@ -224,15 +226,15 @@ export class TcpFlow {
     this.#probeTimer = undefined
     const oldest = this.#flights[0]
     if (oldest === undefined) return
-    const timeout = this.#roundTrip + Math.max(minTimeout, 4 * this.#variation)
+    const timeout = this.#roundTrip + Math.max(minTimeout, 4 * this.#roundTripVariation)
     // Wait longer if only one segment is unacknowledged, because a real peer may delay the acknowledgement of a single
     // segment.
     const isSingle = this.#flights.length === 1 && this.#inFlight <= segmentSize
     const ackDelay = isSingle ? minTimeout : 2
-    const queued = oldest.leavesAt - this.#timing.now()
+    const timeUntilSent = oldest.leavesAt - this.#timing.now()
     // From the first probe on, the wait doubles with each probe.
     const delay = this.#probes === 0
-      ? Math.min(Math.max(0, queued) + 2 * this.#roundTrip + ackDelay, queued + timeout)
+      ? Math.min(Math.max(0, timeUntilSent) + 2 * this.#roundTrip + ackDelay, timeUntilSent + timeout)
       : Math.min(timeout * (1 << (this.#probes - 1)), maxTimeout)
     this.#probeTimer = this.#timing.schedule(Math.max(0, delay), () => {
       const hasRetriesLeft = this.#probes <= maxRetries

@@ -35,17 +35,20 @@ const drawAxis = (layout: Layout): { axis: Array<Shape>; grid: Array<Shape> } =>
   const { bottom, from, left, right, scale, to, top, x } = layout
   const axis: Array<Shape> = []
   const grid: Array<Shape> = []
-  const wanted = 92 / scale
-  let step = 10 ** Math.floor(Math.log10(wanted))
+  // The time between two ticks (`step`) is 1, 2 or 5 times a power of ten, in milliseconds.
+  const minTickDistance = 92
+  const minStep = minTickDistance / scale
+  let step = 10 ** Math.floor(Math.log10(minStep))
   for (const factor of [1, 2, 5, 10]) {
-    if (step * factor >= wanted) {
+    if (step * factor >= minStep) {
       step *= factor
       break
     }
   }
+  // The labels are in seconds, so a step of 100 ms needs one decimal.
   const decimals = Math.min(Math.max(0, 3 - Math.floor(Math.log10(step) + 1e-9)), 6)
   const ticks: Array<number> = []
-  const small: Array<number> = []
+  const minorTicks: Array<number> = []
   const gridLines: Array<number> = []
   for (let i = Math.max(0, Math.ceil(from / step)); i * step <= to; i++) {
     const at = Math.round(x(i * step)) + 0.5
@@ -62,10 +65,10 @@ const drawAxis = (layout: Layout): { axis: Array<Shape>; grid: Array<Shape> } =>
   for (let i = Math.max(0, Math.ceil(from / step * 5)); i * step / 5 <= to; i++) {
     const at = Math.round(x(i * step / 5)) + 0.5
     if (at < left) continue
-    small.push(at, top - 3, at, top)
+    minorTicks.push(at, top - 3, at, top)
   }
   axis.push({ _tag: "lines", colour: "soft", opacity: 0.7, width: 1, points: ticks })
-  axis.push({ _tag: "lines", colour: "soft", opacity: 0.4, width: 1, points: small })
+  axis.push({ _tag: "lines", colour: "soft", opacity: 0.4, width: 1, points: minorTicks })
   axis.push({ _tag: "lines", colour: "soft", opacity: 0.7, width: 1, points: [left, top - 0.5, right, top - 0.5] })
   grid.push({ _tag: "lines", colour: "grid", opacity: 1, width: 1, points: gridLines })
   return { axis, grid }
@@ -85,45 +88,45 @@ const laneRanges = (indexes: ReadonlyArray<number>): Array<[number, number]> => 
 /** Draws the stripes of the lanes, the grid, and the areas that faults cover. */
 const drawBackground = (layout: Layout, grid: ReadonlyArray<Shape>): Array<Shape> => {
   const { bottom, faults, from, hatch, laneHeight, lanes, laneTop, left, model, right, top, x } = layout
-  const beneath: Array<Shape> = []
+  const shapes: Array<Shape> = []
   for (let lane = 0; lane < lanes.length; lane++) {
     if (lane % 2 === 0) {
-      beneath.push(
+      shapes.push(
         rect({ x: left, y: laneTop(lane), width: right - left, height: laneHeight }, { colour: "stripe", opacity: 1 })
       )
     }
   }
-  beneath.push(...grid)
+  shapes.push(...grid)
   if (model.missing.until > from) {
     const edge = Math.min(x(model.missing.until), right)
-    beneath.push({ _tag: "lines", colour: "grid", opacity: 1, width: 1, points: hatch(x(0), top, edge, bottom, 12) })
+    shapes.push({ _tag: "lines", colour: "grid", opacity: 1, width: 1, points: hatch(x(0), top, edge, bottom, 12) })
     if (edge - left > 120) {
-      addLabel(beneath, "not recorded", Math.max(x(0), left) + 10, top + 16, { colour: "soft", halo: true })
+      addLabel(shapes, "not recorded", Math.max(x(0), left) + 10, top + 16, { colour: "soft", halo: true })
     }
   }
   const edges: Array<Shape> = []
   for (const { at, colour, end, kind, lanes: concerned } of faults) {
     const [x0, x1] = [x(at), x(end)]
     // a crash gets a lighter colour, because the lane itself already shows that the node is down
-    const isQuiet = kind === "Crash" || kind === "Kill"
+    const isCrash = kind === "Crash" || kind === "Kill"
     // a fault that affects all nodes appears only above the lanes
     if (concerned.length > 2 && concerned.length === lanes.length) continue
-    const isWide = concerned.length > 2 && concerned.length * 2 > lanes.length
+    const affectsMostLanes = concerned.length > 2 && concerned.length * 2 > lanes.length
     for (const [first, last] of laneRanges(concerned)) {
       const [y0, y1] = [laneTop(first) + 1, laneTop(last) + laneHeight - 1]
       if (end > at) {
         const [visibleFrom, visibleTo] = [Math.max(x0, left - 4), Math.min(x1, right + 4)]
-        const alpha = isWide ? 0.06 : 0.1
-        beneath.push(
+        const alpha = affectsMostLanes ? 0.06 : 0.1
+        shapes.push(
           rect(
             { x: visibleFrom, y: y0, width: Math.max(visibleTo - visibleFrom, 1), height: y1 - y0 },
-            { colour, opacity: isQuiet ? 0.045 : alpha }
+            { colour, opacity: isCrash ? 0.045 : alpha }
           )
         )
         edges.push({
           _tag: "lines",
           colour,
-          opacity: isQuiet ? 0.25 : 0.55,
+          opacity: isCrash ? 0.25 : 0.55,
           width: 1,
           dash: [4, 3],
           points: [x0, y0, x0, y1, x1, y0, x1, y1]
@@ -133,8 +136,8 @@ const drawBackground = (layout: Layout, grid: ReadonlyArray<Shape>): Array<Shape
       }
     }
   }
-  beneath.push(...edges)
-  return beneath
+  shapes.push(...edges)
+  return shapes
 }
 
 // -----------------------------------------------------------------------------
@@ -172,7 +175,7 @@ const placeLabel = (
 /** Draws the rows of faults and notes. */
 const drawFaultsAndNotes = (layout: Layout): Array<Shape> => {
   const { faultRows, faults, faultTop, left, noteRows, notes, noteTop, right, top, x } = layout
-  const strip: Array<Shape> = []
+  const shapes: Array<Shape> = []
   for (let i = 0; i < faults.length; i++) {
     const { at, colour, end } = faults[i]!
     const [x0, x1] = [x(at), x(end)]
@@ -180,55 +183,66 @@ const drawFaultsAndNotes = (layout: Layout): Array<Shape> => {
     const line = faultTop + faultRows.rows[i]! * rowHeight
     if (end > at) {
       const [visibleFrom, visibleTo] = [Math.max(x0, left - 6), Math.min(x1, right + 6)]
-      strip.push(
+      shapes.push(
         rect(
           { x: visibleFrom, y: line + 1, width: Math.max(visibleTo - visibleFrom, 2), height: rowHeight - 4 },
           { colour, opacity: 0.18, radius: 3 }
         )
       )
-      strip.push(
+      shapes.push(
         rect({ x: x0 - 1, y: line + 1, width: 3, height: rowHeight - 4 }, { colour, opacity: 0.95, radius: 1 })
       )
     } else {
-      strip.push({ _tag: "glyph", colour, opacity: 1, x: x0, y: line + 9, glyph: "bolt", scale: 1.1 })
+      shapes.push({ _tag: "glyph", colour, opacity: 1, x: x0, y: line + 9, glyph: "bolt", scale: 1.1 })
     }
-    addLabel(strip, text, start + (end > at ? 0 : 2), line + 13, { colour: "ink", halo: true })
+    addLabel(shapes, text, start + (end > at ? 0 : 2), line + 13, { colour: "ink", halo: true })
   }
   for (let i = 0; i < notes.length; i++) {
     const at = x(notes[i]!.at)
     const { at: start, text } = placeLabel(layout, notes, noteRows.rows, i, 10.5)
     const line = noteTop + noteRows.rows[i]! * 16
-    strip.push({ _tag: "lines", colour: "note", opacity: 0.7, width: 1, points: [at, line + 2, at, top - 1] })
-    strip.push({
+    shapes.push({ _tag: "lines", colour: "note", opacity: 0.7, width: 1, points: [at, line + 2, at, top - 1] })
+    shapes.push({
       _tag: "triangles",
       colour: "note",
       opacity: 0.9,
       points: [at, line + 2, at + 6, line + 5, at, line + 8]
     })
-    addLabel(strip, text, Math.max(start + 3, left), line + 10, { colour: "note", size: 10.5, halo: true })
+    addLabel(shapes, text, Math.max(start + 3, left), line + 10, { colour: "note", size: 10.5, halo: true })
   }
-  return strip
+  return shapes
 }
 
 /** Draws a flag for each violation, with a line through all lanes. */
 const drawViolations = (layout: Layout): Array<Shape> => {
   const { bottom, left, right, top, violationRows, violations, violationTop, x } = layout
-  const alarm: Array<Shape> = []
+  const shapes: Array<Shape> = []
   for (let i = 0; i < violations.length; i++) {
     const at = x(violations[i]!.at)
     const line = violationTop + violationRows.rows[i]! * (rowHeight + 2)
     const text = cut(violations[i]!.text, 11, 320)
-    const wide = widthOf(text, 11) * 1.12 + 28
-    const start = Math.max(left, Math.min(at - 8, right - wide))
-    alarm.push(rect({ x: at - 4, y: top, width: 8, height: bottom - top }, { colour: "violation", opacity: 0.14 }))
-    alarm.push({ _tag: "lines", colour: "violation", opacity: 1, width: 2, points: [at, line + 10, at, bottom] })
-    alarm.push(
-      rect({ x: start, y: line, width: wide, height: rowHeight - 1 }, { colour: "violation", opacity: 1, radius: 4 })
+    const flagWidth = widthOf(text, 11) * 1.12 + 28
+    const start = Math.max(left, Math.min(at - 8, right - flagWidth))
+    shapes.push(rect({ x: at - 4, y: top, width: 8, height: bottom - top }, { colour: "violation", opacity: 0.14 }))
+    shapes.push({ _tag: "lines", colour: "violation", opacity: 1, width: 2, points: [at, line + 10, at, bottom] })
+    shapes.push(
+      rect(
+        { x: start, y: line, width: flagWidth, height: rowHeight - 1 },
+        { colour: "violation", opacity: 1, radius: 4 }
+      )
     )
-    alarm.push({ _tag: "glyph", colour: "paper", opacity: 1, x: start + 11, y: line + 9.5, glyph: "cross", scale: 0.8 })
-    addLabel(alarm, text, start + 20, line + 13.5, { colour: "paper", isBold: true })
+    shapes.push({
+      _tag: "glyph",
+      colour: "paper",
+      opacity: 1,
+      x: start + 11,
+      y: line + 9.5,
+      glyph: "cross",
+      scale: 0.8
+    })
+    addLabel(shapes, text, start + 20, line + 13.5, { colour: "paper", isBold: true })
   }
-  return alarm
+  return shapes
 }
 
 // -----------------------------------------------------------------------------

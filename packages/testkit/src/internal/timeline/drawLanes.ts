@@ -73,8 +73,8 @@ export const drawMemberStatus = (layout: Layout): Array<Shape> => {
     if (last === undefined) return
     const [x0, x1] = [Math.max(x(last.at), left), Math.min(x(end), right)]
     if (x1 <= x0) return
-    const room = Math.min(1, laneHeight * (1 - 0.6) / 14)
-    const height = Math.max(2, last.strip.height * room)
+    const heightScale = Math.min(1, laneHeight * (1 - 0.6) / 14)
+    const height = Math.max(2, last.strip.height * heightScale)
     shapes.push(
       rect({ x: x0, y: y(lane) + 4, width: Math.max(x1 - x0, 1), height }, { colour: last.strip.colour, opacity: 0.9 })
     )
@@ -215,6 +215,7 @@ export const drawActions = (layout: Layout): Drawn => {
   const labels: Array<Shape> = []
   const labelTop = focus === undefined ? 8 : 13
   const labelRows = Math.max(1, Math.floor((laneHeight - aboveLine - labelTop) / 17))
+  // For each lane, the groups of actions that share a symbol. A group holds indexes in `model.actions`.
   const groups: Array<Array<Array<number>>> = lanes.map(() => [])
   for (let i = 0; i < model.actions.length; i++) {
     const { at, colour, end, lane } = model.actions[i]!
@@ -224,7 +225,8 @@ export const drawActions = (layout: Layout): Drawn => {
       symbols.push(rect({ x: x0, y: y(lane) - 3, width: x1 - x0, height: 6 }, { colour, opacity: 0.35, radius: 3 }))
     }
     const last = groups[lane]!.at(-1)
-    if (last !== undefined && x0 - Math.max(x(model.actions[last[0]!]!.at), left) < 11) last.push(i)
+    const overlapsLastGroup = last !== undefined && x0 - Math.max(x(model.actions[last[0]!]!.at), left) < 11
+    if (overlapsLastGroup) last.push(i)
     else groups[lane]!.push([i])
   }
   for (let lane = 0; lane < lanes.length; lane++) {
@@ -232,25 +234,26 @@ export const drawActions = (layout: Layout): Drawn => {
     // `limits` has the x coordinate up to which each row of labels is still free.
     const limits = new Array<number>(labelRows).fill(right)
     for (const indexes of groups[lane]!.reverse()) {
-      const members = indexes.map((i) => model.actions[i]!)
+      const actions = indexes.map((i) => model.actions[i]!)
       // Actions that are too close together share one symbol and one label. The group shows, in this order of
       // preference: a failed action, an action of the kind `Move` or `Timer`, or its last action. Without the second
       // rule, a `Move` or `Timer` would never be shown, because a commit always follows it at once, and becomes the
       // last action.
-      const { colour, glyph, text } = members.find(({ colour }) => colour === "violation") ??
-        members.find(({ kind }) => kind === "Move" || kind === "Timer") ?? members.at(-1)!
-      const at = Math.max(x(members[0]!.at), left)
+      const { colour, glyph, text } = actions.find(({ colour }) => colour === "violation") ??
+        actions.find(({ kind }) => kind === "Move" || kind === "Timer") ?? actions.at(-1)!
+      const at = Math.max(x(actions[0]!.at), left)
       symbols.push(
         rect({ x: at - 6, y: y(lane) - 6, width: 12, height: 12 }, { colour: "paper", opacity: 1, radius: 3 })
       )
       symbols.push({ _tag: "glyph", colour, opacity: 1, x: at, y: y(lane), glyph, scale: 1.05 })
       const more = indexes.length > 1 ? ` +${indexes.length - 1}` : ""
-      const whole = Math.min(widthOf(text + more, 11) + 10, 380, right - left)
-      const startIn = (limit: number): number => Math.max(left, Math.min(at - 6, limit - whole))
-      let row = limits.findIndex((limit) => limit >= at + 6 && limit - startIn(limit) >= whole)
+      const fullWidth = Math.min(widthOf(text + more, 11) + 10, 380, right - left)
+      const startIn = (limit: number): number => Math.max(left, Math.min(at - 6, limit - fullWidth))
+      // Take the first row that has room for the whole label, or else the row with the most room.
+      let row = limits.findIndex((limit) => limit >= at + 6 && limit - startIn(limit) >= fullWidth)
       if (row < 0) row = limits.indexOf(Math.max(...limits))
       const start = startIn(limits[row]!)
-      const room = Math.min(whole, limits[row]! - start)
+      const room = Math.min(fullWidth, limits[row]! - start)
       if (limits[row]! < at + 6 || room < 40) continue
       limits[row] = start - 4
       const box = { x: start, y: y(lane) + labelTop + row * 17, width: room, height: 15 }

@@ -41,30 +41,31 @@ export const layoutOf = (model: Model, view: View) => {
   const { focus, from, hidden, to, width } = view
   const lanes = model.lanes
 
-  let widest = 0
+  let widestName = 0
   for (const lane of lanes) {
-    widest = Math.max(widest, lane.isUnknown ? widthOf(lane.name, 10.5) : widthOf(lane.name, 13) * 1.1)
-    widest = Math.max(widest, Math.min(widthOf(lane.address, 8.5), 100))
+    widestName = Math.max(widestName, lane.isUnknown ? widthOf(lane.name, 10.5) : widthOf(lane.name, 13) * 1.1)
+    widestName = Math.max(widestName, Math.min(widthOf(lane.address, 8.5), 100))
   }
-  const left = Math.round(Math.min(Math.max(widest + 30, 76), 200))
+  const left = Math.round(Math.min(Math.max(widestName + 30, 76), 200))
   const right = width - 18
   const scale = (right - left) / (to - from)
   const x = (at: number): number => left + (at - from) * scale
 
-  /** Assigns rows to items, so that their labels do not overlap. Uses at most `most` rows. */
-  const pack = (items: ReadonlyArray<Item>, size: number, most: number): Rows => {
-    const ends: Array<number> = []
+  /** Assigns rows to items, so that their labels do not overlap. Uses at most `maxRows` rows. */
+  const assignRows = (items: ReadonlyArray<Item>, fontSize: number, maxRows: number): Rows => {
+    const rowEnds: Array<number> = []
     const rows = items.map((item) => {
       const start = Math.max(x(item.at), left)
       // A label that would extend beyond the right edge is moved to the left, so reserve its space from there.
-      const labelWidth = Math.min(widthOf(item.text, size) + 22, right - left)
+      const labelWidth = Math.min(widthOf(item.text, fontSize) + 22, right - left)
       const begin = Math.min(start, right - labelWidth)
-      let row = ends.findIndex((end) => end <= begin)
-      if (row < 0) row = ends.length < most ? ends.length : ends.indexOf(Math.min(...ends))
-      ends[row] = Math.max(ends[row] ?? 0, x(item.end) + 4, begin + labelWidth)
+      // Take the first free row, or else a new row, or else the row that ends first.
+      let row = rowEnds.findIndex((end) => end <= begin)
+      if (row < 0) row = rowEnds.length < maxRows ? rowEnds.length : rowEnds.indexOf(Math.min(...rowEnds))
+      rowEnds[row] = Math.max(rowEnds[row] ?? 0, x(item.end) + 4, begin + labelWidth)
       return row
     })
-    return { rows, count: ends.length }
+    return { rows, count: rowEnds.length }
   }
 
   const isInWindow = ({ at, end }: Item): boolean => end >= from && at <= to
@@ -73,22 +74,22 @@ export const layoutOf = (model: Model, view: View) => {
     .map(({ at, text }) => ({ at, end: at, text: text.length > 48 ? `${text.slice(0, 47)}…` : text }))
     .filter(isInWindow)
   const faults = model.faults.map((fault) => ({ ...fault, text: fault.words })).filter(isInWindow)
-  const violationRows = pack(violations, 11, 3)
-  const faultRows = pack(faults, 11, 7)
-  const noteRows = pack(notes, 10.5, 3)
+  const violationRows = assignRows(violations, 11, 3)
+  const faultRows = assignRows(faults, 11, 7)
+  const noteRows = assignRows(notes, 10.5, 3)
   const violationTop = 6
   const faultTop = violationTop + violationRows.count * (rowHeight + 2)
   const noteTop = faultTop + faultRows.count * rowHeight + (faultRows.count > 0 ? 4 : 0)
   const axisTop = noteTop + noteRows.count * 16 + 2
   const top = axisTop + 24
-  const foot = 8
+  const bottomMargin = 8
   // the labels of actions need space below the line of a lane
   const hasActions = model.actions.length > 0
   const laneHeight = Math.round(Math.min(Math.max(500 / Math.max(lanes.length, 1), hasActions ? 48 : 24), 84))
   const shareAboveLine = laneHeight < 34 ? 0.62 : 0.58
   const aboveLine = hasActions ? Math.max(19, laneHeight * 0.34) : laneHeight * shareAboveLine
   const bottom = top + laneHeight * lanes.length
-  const height = bottom + foot
+  const height = bottom + bottomMargin
   const laneTop = (lane: number): number => top + lane * laneHeight
   const y = (lane: number): number => Math.round(laneTop(lane) + aboveLine)
   const opacityOf = (isRelated: boolean): number => focus === undefined || isRelated ? 1 : 0.1
