@@ -17,17 +17,17 @@ const describeLate = (name: string): string =>
   `${name} has opened after /ready answered 200, so a deploy does not wait for its data. `
   + "Build its layer inside `Gossip.provideNode`, or hold a condition of `Readiness` until it is open"
 
-/** @param mayBeReadyEarly whether the node lacks `Gossip.provideNode`. The route then never answers 200 */
+/** @param lacksProvideNode whether the node runs without `Gossip.provideNode`. The route then never answers 200 */
 export const makeReadinessProbe = (
   node: LocalNode["Service"],
   readiness: Readiness.Readiness["Service"],
-  mayBeReadyEarly: boolean
+  lacksProvideNode: boolean
 ) => {
   let state: "NeverReady" | "AnsweredReady" | "Warned" = "NeverReady"
 
   const probe = Effect.map(readiness.check, (missing) => {
-    if (mayBeReadyEarly) {
-      node.warn("plain", `/ready answers 503, because ${unknownStart.reason}`)
+    if (lacksProvideNode) {
+      node.warn("without provideNode", `/ready answers 503, because ${unknownStart.reason}`)
       return [...missing, unknownStart]
     }
     if (missing.length === 0 && state === "NeverReady") state = "AnsweredReady"
