@@ -92,7 +92,9 @@ export class Cluster {
   }
 
   get defects(): number {
-    return honest.reduce((sum, name) => sum + this.sim.count(name, Gossip.Metrics.restarts), 0)
+    // Some attacks crash a node, and its counters end with its process.
+    const running = this.sim.running().filter((name) => honest.includes(name))
+    return running.reduce((sum, name) => sum + this.sim.count(name, Gossip.Metrics.restarts), 0)
   }
 
   addressOf(name: string) {

@@ -43,6 +43,8 @@ const noFalseDeath = Invariant.ofEvents("only a killed process is dead early", (
     const key = `${member} ${incarnation}`
     if (change === "Suspected" && !suspectedAt.has(key)) suspectedAt.set(key, at)
     if (change !== "Died" || at - (suspectedAt.get(key) ?? -Infinity) >= early || isExcused(at)) return undefined
+    // a node that is stopping has no counters that the test could read
+    if (!sim.running().includes(node)) return undefined
     // the suspicions of a node that is still starting are not observed, so its deaths can look early
     if (sim.count(node, MembershipMetrics.probes, { result: "refused" }) === 0) return undefined
     const isWrong = [...processes.values()].some((each) => each.id === member && each.incarnation! <= incarnation!)
