@@ -22,7 +22,7 @@ const interval = 1000
 /** Timeout for one reading of the list, in milliseconds. */
 const timeout = 10_000
 
-/** What the start of a node knows about the list. */
+/** The facts that a starting node knows about the list. */
 export interface ReadyList extends Lifecycle.ReadyNodes {
   /** Waits until the first reading has succeeded or failed. */
   readonly tried: Effect.Effect<void>
