@@ -5,9 +5,11 @@
  * between the lanes. A "mark" is a small symbol in a lane for an event, such as a crash or a suspicion. Faults, notes
  * and violated invariants are listed above the lanes.
  */
-import { drawActions, drawLifelines, drawMarks, drawMemberStatus, drawNames } from "./drawLanes.ts"
+import { drawActions } from "./drawActions.ts"
+import { drawLifelines, drawMemberStatus, drawNames } from "./drawLanes.ts"
+import { drawMarks } from "./drawMarks.ts"
 import { drawArrowLabels, drawMessages } from "./drawMessages.ts"
-import { type Item, type Layout, layoutOf, rowHeight, type View } from "./layout.ts"
+import { type Item, type Layout, layoutOf, noteHeight, rowHeight, type View, violationRowHeight } from "./layout.ts"
 import type { Model } from "./model.ts"
 import { addLabel, cut, rect, type Shape, widthOf } from "./shapes.ts"
 
@@ -200,7 +202,7 @@ const drawFaultsAndNotes = (layout: Layout): Array<Shape> => {
   for (let i = 0; i < notes.length; i++) {
     const at = x(notes[i]!.at)
     const { at: start, text } = placeLabel(layout, notes, noteRows.rows, i, 10.5)
-    const line = noteTop + noteRows.rows[i]! * 16
+    const line = noteTop + noteRows.rows[i]! * noteHeight
     shapes.push({ _tag: "lines", colour: "note", opacity: 0.7, width: 1, points: [at, line + 2, at, top - 1] })
     shapes.push({
       _tag: "triangles",
@@ -219,7 +221,7 @@ const drawViolations = (layout: Layout): Array<Shape> => {
   const shapes: Array<Shape> = []
   for (let i = 0; i < violations.length; i++) {
     const at = x(violations[i]!.at)
-    const line = violationTop + violationRows.rows[i]! * (rowHeight + 2)
+    const line = violationTop + violationRows.rows[i]! * violationRowHeight
     const text = cut(violations[i]!.text, 11, 320)
     const flagWidth = widthOf(text, 11) * 1.12 + 28
     const start = Math.max(left, Math.min(at - 8, right - flagWidth))

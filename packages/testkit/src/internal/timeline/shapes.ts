@@ -61,6 +61,25 @@ export interface Box {
   readonly height: number
 }
 
+/** Shapes, and the space that the labels of arrows must leave free for them. */
+export interface Drawn {
+  readonly shapes: ReadonlyArray<Shape>
+  readonly taken: ReadonlyArray<Box>
+}
+
+/** The width and the height of the space that a symbol takes. */
+export const symbolSize = 12
+
+/** The distance between the middles of two symbols that stand side by side. */
+export const symbolPitch = 11
+
+export const square = (middleX: number, middleY: number, size: number): Box => ({
+  x: middleX - size / 2,
+  y: middleY - size / 2,
+  width: size,
+  height: size
+})
+
 /** Returns a filled rectangle. `radius` rounds its corners. */
 export const rect = (
   box: Box,
