@@ -87,7 +87,8 @@ export class ShuffledRoundRobin {
     const chosen: Array<Peer> = []
     while (chosen.length < wanted) {
       if (this.#next === this.#order.length) this.#shuffle(chosen)
-      chosen.push(this.#order[this.#next++]!)
+      chosen.push(this.#order[this.#next]!)
+      this.#next++
     }
     return chosen
   }

@@ -64,7 +64,7 @@ export const run = Effect.fnUntraced(function*<A, E, R = never, E2 = never, R2 =
       const { endedAt, healedAt, remaining } = yield* endFaults(built, interval)
       yield* simulation.advance(options.settle ?? settleTime(schedule, invariants, interval))
       yield* checks.finish(atMost ?? maxWaiting)
-      // A run without invariants must also wait for the last start, which can still fail. The watchdog limits this wait.
+      // A run without invariants must also wait for the last start, which can still fail. `watchTimeLimit` ends this wait.
       while (nodes.all.some(Nodes.isStarting)) yield* TestClock.adjust(interval)
       yield* refuseEmptyRun({
         invariants,
