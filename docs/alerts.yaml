@@ -47,7 +47,7 @@ groups:
           remedy: "Run `effect-gossip doctor` on this machine, or read `/status` with the `GOSSIP_HTTP_TOKEN` of the node. Both state the cause and what to do."
 
       - alert: GossipLeasesLost
-        expr: increase(gossip_lease_changes{change="Lost"}[10m]) > 0
+        expr: increase(gossip_lease_changes_total{change="Lost"}[10m]) > 0
         labels:
           severity: warning
         annotations:
@@ -57,8 +57,8 @@ groups:
       - alert: GossipSlowPropagation
         # needs the option `canaryInterval`, with a value of at most 2 minutes
         expr: >-
-          1 - sum by (job, namespace) (rate(gossip_propagation_millis_bucket{le=~"1000(.0)?"}[5m]))
-          / sum by (job, namespace) (rate(gossip_propagation_millis_count[5m]) + rate(gossip_propagation_unconfirmed[5m]))
+          1 - sum by (job, namespace) (rate(gossip_propagation_seconds_bucket{le=~"1([.]0)?"}[5m]))
+          / sum by (job, namespace) (rate(gossip_propagation_seconds_count[5m]) + rate(gossip_propagation_unconfirmed_total[5m]))
           > 0.01
         for: 10m
         labels:
@@ -69,17 +69,17 @@ groups:
 
       - alert: GossipEventLoopStalls
         # in more than 5% of the time
-        expr: rate(gossip_stall_millis[5m]) > 50
+        expr: rate(gossip_stall_seconds_total[5m]) > 0.05
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "The event loop of {{ $labels.instance }} stalls for {{ $value | humanize }} ms per second."
+          summary: "The event loop of {{ $labels.instance }} stalls for {{ $value | humanizePercentage }} of the time."
           remedy: "Look for code that blocks the event loop, for long garbage collections, or for a lack of CPU time."
 
       - alert: GossipMessagesDropped
         expr: >-
-          rate(gossip_drops{reason=~"MailboxFull|SendQueueFull|TopicBufferFull"}[2m])
+          rate(gossip_drops_total{reason=~"MailboxFull|SendQueueFull|TopicBufferFull"}[2m])
           > 0
         for: 5m
         labels:
@@ -91,7 +91,7 @@ groups:
             For TopicBufferFull, speed up the subscribers, or raise `capacity` in `Topic.Service`.
 
       - alert: GossipNodeDefect
-        expr: increase(gossip_restarts[10m]) > 0
+        expr: increase(gossip_protocol_restarts_total[10m]) > 0
         labels:
           severity: warning
         annotations:

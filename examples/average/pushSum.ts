@@ -14,7 +14,7 @@ const Share = Schema.TaggedStruct("average/Share", {
   weight: Schema.Finite.check(Schema.isGreaterThan(0)).pipe(fieldId(3))
 })
 
-const epochs = Metric.counter("average_epochs")
+const epochs = Metric.counter("average_epochs_total", { description: "Epochs that this node has begun" })
 
 /** `read` returns the number of this node. The node calls it at the start of each epoch. */
 export const pushSum = (read: () => number) =>

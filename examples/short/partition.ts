@@ -43,6 +43,8 @@ Simulation.runSync({ nodes, seed: 1, layer: Menu.layer }, (sim) =>
     for (const key of keys) yield* sim.until(isEqual(key), { atMost: "1 minute" })
     yield* show("healed. The later soup has won, and the onion soup is lost")
 
-    const repaired = nodes.map((node) => sim.count(node, Replication.Metrics.replicaEntries, { direction: "in" }))
+    const repaired = nodes.map((node) =>
+      sim.count(node, Replication.Metrics.replicaEntriesTransferred, { direction: "in" })
+    )
     console.log(`\nAnti-entropy has sent only the differences: ${repaired.reduce((a, b) => a + b)} entries.`)
   }))

@@ -19,4 +19,6 @@ export const leases = Metric.gauge("gossip_leases", { description: "Leases that 
  * @category metrics
  * @since 0.1.0
  */
-export const leaseChanges = Metric.counter("gossip_lease_changes", { description: "Granted, lost and released leases" })
+export const leaseChanges = Metric.counter("gossip_lease_changes_total", {
+  description: "Granted, lost and released leases"
+})

@@ -94,7 +94,7 @@ export class Cluster {
   get defects(): number {
     // Some attacks crash a node, and its counters end with its process.
     const running = this.sim.running().filter((name) => honest.includes(name))
-    return running.reduce((sum, name) => sum + this.sim.count(name, Gossip.Metrics.restarts), 0)
+    return running.reduce((sum, name) => sum + this.sim.count(name, Gossip.Metrics.protocolRestarts), 0)
   }
 
   addressOf(name: string) {

@@ -72,7 +72,7 @@ const deletes: Row = {
 /** Each side of a partition of 90 s deletes a key. Counts the requests of all nodes in the minute after it. */
 const deleteApart = Effect.fnUntraced(function*(sim: Sim) {
   const requests = () =>
-    sim.nodes.reduce((sum, { name }) => sum + sim.count(name, GossipMetrics.exchanges, { direction: "out" }), 0)
+    sim.nodes.reduce((sum, { name }) => sum + sim.count(name, GossipMetrics.requests, { direction: "out" }), 0)
   for (const node of ["n0", "n3"]) yield* sim.on(node, Items.use((items) => items.set(node, 1)))
   yield* sim.advance("30 seconds")
   const cut = yield* sim.partition(["n3"])

@@ -16,7 +16,7 @@ it.simulation("a stall is counted, and is a problem until it is over", { nodes: 
     assert.deepStrictEqual(problems(), [])
     yield* sim.inject(Fault.pause("n1", { for: "3500 millis" }))
     yield* sim.advance("4 seconds")
-    assert.approximately(sim.count("n1", Gossip.Metrics.stallTime), 3000, 500)
+    assert.approximately(sim.count("n1", Gossip.Metrics.stallTime), 3, 0.5)
     assert.deepStrictEqual(problems(), [{ ...stalled, value: 1 }])
     yield* sim.advance("40 seconds")
     assert.deepStrictEqual(problems(), [{ ...stalled, value: 0 }])

@@ -114,7 +114,7 @@ describe("a node under hostile input", () => {
         for (const reason of ["Malformed", "ForeignVersion", "Misdirected", "UndecodableMessage"]) {
           assert.isAbove(of(GossipMetrics.drops, { reason }), 0, reason)
         }
-        assert.strictEqual(of(GossipMetrics.restarts), 0)
+        assert.strictEqual(of(GossipMetrics.protocolRestarts), 0)
         // the nodes refute the false updates, and see each other as alive again
         const areAlive = Effect.map(
           Effect.forEach(sim.running(), sim.knownMembers),

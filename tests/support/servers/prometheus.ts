@@ -2,11 +2,22 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, FileSystem, Schedule, Schema } from "effect"
 import { FetchHttpClient, HttpClient, HttpClientResponse } from "effect/http"
+import { spawnSync } from "node:child_process"
 import { isInstalled, startCommand } from "../processes.ts"
 import { freePort } from "./freePort.ts"
 
 /** Whether tests that need a server are skipped. In CI they fail instead. */
 export const isSkipped = process.env["CI"] === undefined && !isInstalled("prometheus")
+
+/** Runs `promtool check metrics` on a page of metrics, and returns its exit status and its complaints. */
+export const checkMetrics = (page: string) => {
+  const { error, status, stderr, stdout } = spawnSync("promtool", ["check", "metrics"], {
+    input: page,
+    encoding: "utf8"
+  })
+  if (error !== undefined) throw error
+  return { status, complaints: stdout + stderr }
+}
 
 const Labels = Schema.Record(Schema.String, Schema.String)
 

@@ -3,7 +3,7 @@
  *
  * **Details**
  *
- * This feature adds the following reasons to `gossip_drops`:
+ * This feature adds the following reasons to `gossip_drops_total`:
  *
  * - a queue or table is full: `RumorsFull`, `PiecesFull`, `RequestsFull`, `DigestsFull`,
  *   `TooManyPulls`, `TopicBufferFull`;
@@ -24,7 +24,7 @@ import * as Metric from "effect/Metric"
  * @category metrics
  * @since 0.1.0
  */
-export const rumorsPublished = Metric.counter("gossip_rumors_published", {
+export const rumorsPublished = Metric.counter("gossip_rumors_published_total", {
   description: "Rumors published by this node"
 })
 
@@ -35,7 +35,7 @@ export const rumorsPublished = Metric.counter("gossip_rumors_published", {
  * @category metrics
  * @since 0.1.0
  */
-export const rumorsDelivered = Metric.counter("gossip_rumors_delivered", {
+export const rumorsDelivered = Metric.counter("gossip_rumors_delivered_total", {
   description: "Rumors delivered at this node"
 })
 
@@ -43,12 +43,12 @@ export const rumorsDelivered = Metric.counter("gossip_rumors_delivered", {
  * Number of payload-carrying messages sent, by `strategy`. `anti-entropy` counts as a strategy here.
  *
  * To get the average number of copies that a node receives, divide the sum over all nodes by the sum of
- * `gossip_rumors_delivered`.
+ * `gossip_rumors_delivered_total`.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const payloadMessages = Metric.counter("gossip_payload_messages", {
+export const payloadMessages = Metric.counter("gossip_payload_messages_total", {
   description: "Sent messages with a payload"
 })
 
@@ -58,7 +58,7 @@ export const payloadMessages = Metric.counter("gossip_payload_messages", {
  * @category metrics
  * @since 0.1.0
  */
-export const payloadBytes = Metric.counter("gossip_payload_bytes", {
+export const payloadBytes = Metric.counter("gossip_payload_bytes_total", {
   description: "Bytes of sent messages with a payload"
 })
 
@@ -68,7 +68,7 @@ export const payloadBytes = Metric.counter("gossip_payload_bytes", {
  * @category metrics
  * @since 0.1.0
  */
-export const payloadsRedundant = Metric.counter("gossip_payloads_redundant", {
+export const payloadsRedundant = Metric.counter("gossip_payloads_redundant_total", {
   description: "Received payloads of rumors that the node already had"
 })
 
@@ -78,7 +78,7 @@ export const payloadsRedundant = Metric.counter("gossip_payloads_redundant", {
  * @category metrics
  * @since 0.1.0
  */
-export const controlMessages = Metric.counter("gossip_control_messages", {
+export const controlMessages = Metric.counter("gossip_control_messages_total", {
   description: "Sent broadcast messages without a payload"
 })
 
@@ -88,29 +88,29 @@ export const controlMessages = Metric.counter("gossip_control_messages", {
  * @category metrics
  * @since 0.1.0
  */
-export const controlBytes = Metric.counter("gossip_control_bytes", {
+export const controlBytes = Metric.counter("gossip_control_bytes_total", {
   description: "Bytes of sent broadcast messages without a payload"
 })
 
 /**
- * Sum of the ages that rumors had when they were delivered, in milliseconds, by `strategy`. Divide this sum by
- * `gossip_rumors_delivered` to get the mean delay, excluding network transit time.
+ * Sum of the ages that rumors had when they were delivered, in seconds, by `strategy`. Divide this sum by
+ * `gossip_rumors_delivered_total` to get the mean delay, excluding network transit time.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const deliveryDelay = Metric.counter("gossip_delivery_delay_millis", {
-  description: "Sum of the ages of all rumors at their delivery, in milliseconds"
+export const deliveryDelay = Metric.counter("gossip_delivery_delay_seconds_total", {
+  description: "Sum of the ages of all rumors at their delivery, in seconds"
 })
 
 /**
- * Highest age that a rumor had when it was delivered, in milliseconds, by `strategy`.
+ * Highest age that a rumor had when it was delivered, in seconds, by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const deliveryDelayMax = Metric.gauge("gossip_delivery_delay_max_millis", {
-  description: "Highest age of a rumor at its delivery, in milliseconds"
+export const deliveryDelayMax = Metric.gauge("gossip_delivery_delay_max_seconds", {
+  description: "Highest age of a rumor at its delivery, in seconds"
 })
 
 /**
@@ -139,7 +139,7 @@ export const rumorsHeld = Metric.gauge("gossip_rumors_held", {
  * @category metrics
  * @since 0.1.0
  */
-export const rumorBytesHeld = Metric.gauge("gossip_rumor_bytes_held", {
+export const rumorsHeldBytes = Metric.gauge("gossip_rumors_held_bytes", {
   description: "Bytes of the payloads that the node stores for its peers"
 })
 

@@ -3,7 +3,7 @@
  *
  * **Details**
  *
- * This feature adds the following reasons to `gossip_drops`:
+ * This feature adds the following reasons to `gossip_drops_total`:
  *
  * - a table is full: `TableFull`, `NameTaken`, `RelaysFull`, `HandshakesFull`, `ReportsFull`;
  * - a message cannot be used: `LateAck`, `LatePong`, `FutureIncarnation`, `Unknown` (from or about an unknown node);
@@ -21,7 +21,7 @@ import * as Metric from "effect/Metric"
  * @category metrics
  * @since 0.1.0
  */
-export const probes = Metric.counter("gossip_probes", { description: "Probes of the failure detector" })
+export const probes = Metric.counter("gossip_probes_total", { description: "Probes of the failure detector" })
 
 /**
  * Suspicions, by `outcome` (`started`, `confirmed`).
@@ -29,7 +29,7 @@ export const probes = Metric.counter("gossip_probes", { description: "Probes of 
  * @category metrics
  * @since 0.1.0
  */
-export const suspicions = Metric.counter("gossip_suspicions", { description: "Suspicions of members" })
+export const suspicions = Metric.counter("gossip_suspicions_total", { description: "Suspicions of members" })
 
 /**
  * Refuted updates about this node, by `update` (`Suspect`, `Dead`, `Left`, `Alive`).
@@ -37,7 +37,9 @@ export const suspicions = Metric.counter("gossip_suspicions", { description: "Su
  * @category metrics
  * @since 0.1.0
  */
-export const refutations = Metric.counter("gossip_refutations", { description: "Refuted updates about this node" })
+export const refutations = Metric.counter("gossip_refutations_total", {
+  description: "Refuted updates about this node"
+})
 
 /**
  * Push-pull syncs of member tables, by `reason` (`join`, `periodic`, `divergence`, `reconnect`, `push`). Failed syncs
@@ -46,7 +48,9 @@ export const refutations = Metric.counter("gossip_refutations", { description: "
  * @category metrics
  * @since 0.1.0
  */
-export const syncs = Metric.counter("gossip_syncs", { description: "Exchanges of whole member tables" })
+export const syncs = Metric.counter("gossip_membership_syncs_total", {
+  description: "Exchanges of whole member tables"
+})
 
 /**
  * Lifeguard's local health score, as measured by Swim's probes. 0 is healthy, and the maximum is `localHealthMax - 1`.

@@ -7,14 +7,14 @@
 import * as Metric from "effect/Metric"
 
 /**
- * Milliseconds until a canary of this node has reached a member. Each member that confirms a canary adds one value.
+ * Seconds until a canary of this node has reached a member. Each member that confirms a canary adds one value.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const propagationTime = Metric.histogram("gossip_propagation_millis", {
-  description: "Time until a canary of this node has reached a member, in milliseconds",
-  boundaries: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, Infinity]
+export const propagationTime = Metric.histogram("gossip_propagation_seconds", {
+  description: "Time until a canary of this node has reached a member, in seconds",
+  boundaries: [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, Infinity]
 })
 
 /**
@@ -23,6 +23,6 @@ export const propagationTime = Metric.histogram("gossip_propagation_millis", {
  * @category metrics
  * @since 0.1.0
  */
-export const propagationUnconfirmed = Metric.counter("gossip_propagation_unconfirmed", {
+export const propagationUnconfirmed = Metric.counter("gossip_propagation_unconfirmed_total", {
   description: "Number of times that a member has not confirmed a canary of this node"
 })

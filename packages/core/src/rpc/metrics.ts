@@ -19,4 +19,4 @@ import * as Metric from "effect/Metric"
  * @category metrics
  * @since 0.1.0
  */
-export const calls = Metric.counter("gossip_rpc_calls", { description: "Calls to members" })
+export const calls = Metric.counter("gossip_rpc_calls_total", { description: "Calls to members" })

@@ -66,6 +66,6 @@ it.simulation(
       yield* sim.on("n0", Effect.forkScoped(Effect.ignore(call)))
       yield* sim.advance("1 minute")
       assert.deepStrictEqual([yield* sim.on("n0", balance), yield* sim.on("n1", balance)], [-10, 10])
-      assert.strictEqual(sim.count("n0", Gossip.Metrics.restarts), 1)
+      assert.strictEqual(sim.count("n0", Gossip.Metrics.protocolRestarts), 1)
     })
 )

@@ -45,7 +45,7 @@ it.simulation("messages that wait in publish survive a defect", {
     yield* sim.advance(20)
     yield* plant
     yield* sim.advance("30 seconds")
-    assert.strictEqual(sim.count("n1", Gossip.Metrics.restarts), 1)
+    assert.strictEqual(sim.count("n1", Gossip.Metrics.protocolRestarts), 1)
     assert.strictEqual(received.length, 600)
   }))
 
@@ -67,7 +67,7 @@ it.simulation(
       })
       yield* sim.advance("20 seconds")
       yield* Fiber.join(leave)
-      assert.strictEqual(sim.count("n1", Gossip.Metrics.restarts), 1)
+      assert.strictEqual(sim.count("n1", Gossip.Metrics.protocolRestarts), 1)
       assert.strictEqual((yield* sim.on("n1", Membership.Membership.use(({ self }) => self))).status, "Left")
     })
 )

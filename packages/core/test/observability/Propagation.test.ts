@@ -55,7 +55,7 @@ it.simulation("the status document and the metrics show the results", { nodes: 3
     const result = yield* sim.on("n0", measure)
     assert.deepStrictEqual(yield* sim.on("n0", documented), [result])
     const histograms = sim.metrics().filter(({ id }) => id === Propagation.Metrics.propagationTime.id)
-    assert.containSubset(histograms, [{ attributes: { node: "n0" }, state: { count: 2, sum: 2 } }])
+    assert.containSubset(histograms, [{ attributes: { node: "n0" }, state: { count: 2, sum: 0.002 } }])
   }))
 
 it.simulation("a crashed member is late without a time", { nodes: 4 }, (sim) =>
@@ -145,7 +145,7 @@ describe("a hostile member", () => {
       Effect.gen(function*() {
         yield* settle(sim)
         assert.containSubset(yield* sim.on("n0", measure), { reached: 3, p50: 10, p99: 10 })
-        assert.containSubset(sim.metrics(), [{ id: Propagation.Metrics.propagationTime.id, state: { min: 10 } }])
+        assert.containSubset(sim.metrics(), [{ id: Propagation.Metrics.propagationTime.id, state: { min: 0.01 } }])
       })
   )
 

@@ -255,7 +255,7 @@ describe("Presence", () => {
             yield* Effect.forkScoped(sim.on("n0", breakProtocol("presence")))
             yield* sim.advance("3 seconds")
           }
-          assert.strictEqual(sim.count("n0", GossipMetrics.restarts), 2)
+          assert.strictEqual(sim.count("n0", GossipMetrics.protocolRestarts), 2)
           yield* Effect.forkScoped(sim.on("n0", Documents.use((documents) => documents.set("b", at(2)))))
           yield* sim.advance("5 seconds")
           for (const name of sim.running()) {

@@ -330,7 +330,7 @@ describe("calls to members", () => {
         Effect.gen(function*() {
           const call = yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 15 }))
           yield* sim.advance("20 seconds")
-          assert.strictEqual(sim.count(name, GossipMetrics.restarts), 1)
+          assert.strictEqual(sim.count(name, GossipMetrics.protocolRestarts), 1)
           assert.deepStrictEqual(yield* Fiber.join(call), Exit.succeed("n0"))
           assert.deepStrictEqual([log.started, log.interrupted], [[1], 0])
         }), { parts: breaking(10_000, (id) => id === name), allowDefects: true })

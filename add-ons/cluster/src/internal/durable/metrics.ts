@@ -25,15 +25,15 @@ import * as Metric from "effect/Metric"
 export const active = Metric.gauge("gossip_entities_active", { description: "Durable entities in memory" })
 
 /**
- * Milliseconds until the store has confirmed a commit. This includes the wait for the previous batch, and all failed
+ * Seconds until the store has confirmed a commit. This includes the wait for the previous batch, and all failed
  * attempts. One commit can carry many calls of its entity.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const commitTime = Metric.histogram("gossip_entity_commit_millis", {
-  description: "Time until the store has confirmed a commit, in milliseconds",
-  boundaries: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, Infinity]
+export const commitTime = Metric.histogram("gossip_entity_commit_seconds", {
+  description: "Time until the store has confirmed a commit, in seconds",
+  boundaries: [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, Infinity]
 })
 
 /**
@@ -57,6 +57,6 @@ export const overdueTimers = Metric.gauge("gossip_entity_timers_overdue", {
  * @category metrics
  * @since 0.1.0
  */
-export const refusedWrites = Metric.counter("gossip_entity_writes_refused", {
+export const refusedWrites = Metric.counter("gossip_entity_writes_refused_total", {
   description: "Writes that the store has refused, because the entity had a newer owner"
 })

@@ -94,7 +94,7 @@ test(
     const series = (yield* sim.on("n0", Metric.snapshot)).filter(({ attributes }) => attributes?.["type"] === "Room")
     const stateOf = (metric: { readonly id: string }) => series.find(({ id }) => id === metric.id)?.state
     assert.include(stateOf(Metrics.active), { value: 1 })
-    assert.include(stateOf(Metrics.commitTime), { count: 2, sum: commitMillis })
+    assert.include(stateOf(Metrics.commitTime), { count: 2, sum: commitMillis / 1000 })
   })
 )
 

@@ -24,7 +24,7 @@ const everySecond = Schedule.spaced("1 second")
 /** The pause after each look at the members, so that a burst of changes costs only one further look. */
 const membersInterval = "1 second"
 
-const drops = Metric.counter("gossip_invalidation_resets", {
+const drops = Metric.counter("gossip_invalidation_resets_total", {
   description: "Times that a node has dropped a cache or rerun all queries, because it may have missed invalidations",
   incremental: true
 })

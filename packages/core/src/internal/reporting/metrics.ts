@@ -7,7 +7,7 @@ import * as Metric from "effect/Metric"
  * @category metrics
  * @since 0.1.0
  */
-export const messages = Metric.counter("gossip_messages", { description: "Handled and sent messages" })
+export const messages = Metric.counter("gossip_messages_total", { description: "Handled and sent messages" })
 
 /**
  * Datagrams, by `direction`.
@@ -15,7 +15,7 @@ export const messages = Metric.counter("gossip_messages", { description: "Handle
  * @category metrics
  * @since 0.1.0
  */
-export const datagrams = Metric.counter("gossip_datagrams", { description: "Received and sent datagrams" })
+export const datagrams = Metric.counter("gossip_datagrams_total", { description: "Received and sent datagrams" })
 
 /**
  * Payload bytes of datagrams, without the headers of UDP and IP, by `direction`.
@@ -23,7 +23,7 @@ export const datagrams = Metric.counter("gossip_datagrams", { description: "Rece
  * @category metrics
  * @since 0.1.0
  */
-export const datagramBytes = Metric.counter("gossip_datagram_bytes", {
+export const datagramBytes = Metric.counter("gossip_datagram_bytes_total", {
   description: "Payload bytes of received and sent datagrams"
 })
 
@@ -33,7 +33,7 @@ export const datagramBytes = Metric.counter("gossip_datagram_bytes", {
  * @category metrics
  * @since 0.1.0
  */
-export const connectionBytes = Metric.counter("gossip_connection_bytes", {
+export const connectionBytes = Metric.counter("gossip_connection_bytes_total", {
   description: "Received and sent bytes on connections"
 })
 
@@ -44,7 +44,7 @@ export const connectionBytes = Metric.counter("gossip_connection_bytes", {
  * @category metrics
  * @since 0.1.0
  */
-export const exchanges = Metric.counter("gossip_exchanges", { description: "Requests over connections" })
+export const requests = Metric.counter("gossip_requests_total", { description: "Requests over connections" })
 
 /**
  * Dropped messages, rumors and entries, by `reason`:
@@ -72,7 +72,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * @category metrics
  * @since 0.1.0
  */
-export const drops = Metric.counter("gossip_drops", { description: "Dropped messages, rumors and entries" })
+export const drops = Metric.counter("gossip_drops_total", { description: "Dropped messages, rumors and entries" })
 
 /**
  * Copies of messages that the node has already handled. The node drops them without decoding them.
@@ -80,7 +80,7 @@ export const drops = Metric.counter("gossip_drops", { description: "Dropped mess
  * @category metrics
  * @since 0.1.0
  */
-export const duplicates = Metric.counter("gossip_duplicates", {
+export const duplicates = Metric.counter("gossip_duplicates_total", {
   description: "Copies of messages that the node has already handled"
 })
 
@@ -90,7 +90,9 @@ export const duplicates = Metric.counter("gossip_duplicates", {
  * @category metrics
  * @since 0.1.0
  */
-export const restarts = Metric.counter("gossip_restarts", { description: "Restarts of protocols after a defect" })
+export const protocolRestarts = Metric.counter("gossip_protocol_restarts_total", {
+  description: "Restarts of protocols after a defect"
+})
 
 /**
  * Number of current problems, by `kind` and `severity`. The status document describes them. This metric lacks only
@@ -102,13 +104,13 @@ export const restarts = Metric.counter("gossip_restarts", { description: "Restar
 export const problems = Metric.gauge("gossip_problems", { description: "Current problems of the node" })
 
 /**
- * Total time for which the event loop has stalled, in milliseconds. Only stalls above 250 ms count.
+ * Total time for which the event loop has stalled, in seconds. Only stalls above 250 ms count.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const stallTime = Metric.counter("gossip_stall_millis", {
-  description: "Total time for which the event loop has stalled, in milliseconds"
+export const stallTime = Metric.counter("gossip_stall_seconds_total", {
+  description: "Total time for which the event loop has stalled, in seconds"
 })
 
 /**
@@ -153,7 +155,9 @@ export const sendQueuePeak = Metric.gauge("gossip_send_queue_peak", {
  * @category metrics
  * @since 0.1.0
  */
-export const streamPeers = Metric.gauge("gossip_stream_peers", { description: "Peers that datagrams do not reach" })
+export const tcpFallbackPeers = Metric.gauge("gossip_tcp_fallback_peers", {
+  description: "Peers that datagrams do not reach"
+})
 
 /**
  * Open connections, by `direction` (`in` if the peer has opened the connection, `out` if this node has).

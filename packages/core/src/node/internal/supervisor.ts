@@ -32,7 +32,7 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportPr
   /** The position of each protocol in the retry policy. The policy starts again with each new series of defects. */
   const delays = new WeakMap<SupervisedProtocol, (cause: unknown) => Effect.Effect<unknown, Cause.Done<unknown>>>()
   // this metric starts at 0, because an alert on its increase would otherwise miss the first restart
-  const restarts = counters.cell(GossipMetrics.restarts, {})
+  const restarts = counters.cell(GossipMetrics.protocolRestarts, {})
 
   const restart = (supervised: SupervisedProtocol) => {
     if (supervised.end !== undefined) return

@@ -77,7 +77,7 @@ describe("nodes with a defect", () => {
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "2900 millis" })
           yield* sim.advance("5 seconds")
-          for (const name of sim.running()) assert.strictEqual(sim.count(name, GossipMetrics.restarts), 1)
+          for (const name of sim.running()) assert.strictEqual(sim.count(name, GossipMetrics.protocolRestarts), 1)
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         })
     )
@@ -104,7 +104,7 @@ describe("nodes with a defect", () => {
               }))
           )
           yield* sim.advance("30 seconds")
-          assert.strictEqual(sim.count("n0", GossipMetrics.restarts), 1)
+          assert.strictEqual(sim.count("n0", GossipMetrics.protocolRestarts), 1)
           assert.isTrue(yield* sim.isAgreed)
           assert.sameMembers(events, ["Joined n0", "Joined n1", "Joined n2", "Joined n3"])
           yield* sim.stop("n3")

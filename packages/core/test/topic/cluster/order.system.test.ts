@@ -306,7 +306,7 @@ describe("a subscriber of a channel loses nothing", () => {
         const broken = Layer.provide(Other.layer, Layer.succeed(Strategy, breaking))
         yield* sim.on("n1", Effect.forkScoped(Effect.provide(Other.use(({ publish }) => publish(0)), broken)))
         yield* sim.advance("10 seconds")
-        assert.deepStrictEqual([sim.count("n1", GossipMetrics.restarts), log], [1, ["gap", 1, 2]])
+        assert.deepStrictEqual([sim.count("n1", GossipMetrics.protocolRestarts), log], [1, ["gap", 1, 2]])
       })
   )
 

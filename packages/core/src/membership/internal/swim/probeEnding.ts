@@ -55,7 +55,7 @@ export interface Evidence {
 export type Action = "ReportAnswer" | "ReportNoAnswer" | "Suspect" | "WarnOfAddress" | "Repeat"
 
 export interface Ending {
-  /** The label under which the metric `gossip_probes` counts the probe. */
+  /** The label under which the metric `gossip_probes_total` counts the probe. */
   readonly result: "stream" | "failed"
   /** The change of the local health score, in which a higher score is worse. */
   readonly healthChange: number

@@ -54,7 +54,7 @@ const actionsOf = Effect.fnUntraced(function*(sim: Simulation.Simulation<never>)
     close: sim.on("n0", Scope.close(scope, Exit.void)),
     /** Causes a defect. The protocol restarts within a second, and then needs 2 s to load the map again. */
     defect: Effect.andThen(sim.on("n0", Effect.forkDetach(breakProtocol("replication"))), sim.advance("1 second")),
-    restarts: () => sim.count("n0", GossipMetrics.restarts)
+    restarts: () => sim.count("n0", GossipMetrics.protocolRestarts)
   }
 })
 

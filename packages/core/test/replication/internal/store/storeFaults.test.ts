@@ -60,7 +60,7 @@ describe("ReplicatedMap", () => {
         yield* numbers(sim, "n0", (numbers) => numbers.setAll([[1, 1], [2, 2]]))
         yield* disk.wipe
         yield* numbers(sim, "n0", (numbers) => numbers.set(3, 3))
-        assert.strictEqual(yield* countOf(sim, "n0", ReplicationMetrics.replicaRewritten), 1)
+        assert.strictEqual(yield* countOf(sim, "n0", ReplicationMetrics.replicaStoreRewrites), 1)
         yield* disk.wipe
         yield* sim.advance("2 seconds")
         yield* sim.crash("n0")
