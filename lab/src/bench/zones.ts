@@ -82,10 +82,12 @@ const countBytes = Effect.fnUntraced(function*(sim: Sim) {
   const zoneOf = zonesByAddress(sim)
   let bytes = 0
   yield* sim.network.observe((event) => {
-    if (event._tag !== "DatagramSent" && event._tag !== "StreamSent" && event._tag !== "StreamOpened") return
+    if (event._tag !== "DatagramSent" && event._tag !== "ConnectionDataSent" && event._tag !== "ConnectionOpened") {
+      return
+    }
     if (zoneOf.get(event.from) === zoneOf.get(event.to)) return
-    if (event._tag === "StreamOpened") bytes += billed.connection
-    else if (event._tag === "StreamSent") bytes += billed.write(event.bytes)
+    if (event._tag === "ConnectionOpened") bytes += billed.connection
+    else if (event._tag === "ConnectionDataSent") bytes += billed.write(event.bytes)
     else bytes += billed.datagram(event.payload.length)
   })
   return () => bytes

@@ -115,7 +115,7 @@ const countConnections = Effect.fnUntraced(function*(sim: Sim) {
   const { address, name } = sim.nodes.at(-1)!
   let connections = 0
   yield* sim.observe((event) => {
-    if (event._tag === "StreamOpened" && event.to === address) connections++
+    if (event._tag === "ConnectionOpened" && event.to === address) connections++
   })
   yield* sim.inject(Fault.pause(name, { for: "6 seconds" }))
   yield* sim.advance("12 seconds")

@@ -65,7 +65,7 @@ const watch = Effect.fnUntraced(function*<E>(
   yield* sim.observe((event) => {
     if (event._tag === "DatagramSent" && event.to === address) {
       seen.messages += Math.max(1, Wire.decodeMessages(event.payload, Wire.headerSize).messages.length)
-    } else if ((event._tag === "StreamOpened" || event._tag === "StreamSent") && event.to === address) {
+    } else if ((event._tag === "ConnectionOpened" || event._tag === "ConnectionDataSent") && event.to === address) {
       seen.messages++
     } else if (event._tag === "MemberChanged" && event.change === "Died") {
       seen[event.member === id ? "deaths" : "otherDeaths"]++

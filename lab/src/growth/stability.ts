@@ -31,7 +31,7 @@ const deleteSteadily = Effect.fnUntraced(function*(sim: Sim) {
       const counters = sim.network.countersOf(address)
       return {
         datagrams: counters.datagramsSent + counters.datagramsReceived,
-        bytes: counters.datagramBytesSent + counters.datagramBytesReceived + counters.streamBytesSent
+        bytes: counters.datagramBytesSent + counters.datagramBytesReceived + counters.connectionBytesSent
       }
     })
   yield* sim.on(writer, Items.use((items) => items.setAll(keys.map((key) => [key, 1]))))

@@ -10,5 +10,5 @@ export const bytesDuring = Effect.fnUntraced(function*<E, R>(
   const before = network.totals()
   yield* effect
   const after = network.totals()
-  return after.datagramBytesSent - before.datagramBytesSent + after.streamBytesSent - before.streamBytesSent
+  return after.datagramBytesSent - before.datagramBytesSent + after.connectionBytesSent - before.connectionBytesSent
 })

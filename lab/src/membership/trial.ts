@@ -268,7 +268,7 @@ const measureLoad = Effect.fnUntraced(function*(sim: Simulation.Simulation, { id
     messages: after.datagramsSent - before.datagramsSent,
     bytes: after.datagramBytesSent - before.datagramBytesSent,
     exchanges: after.connections - before.connections,
-    exchangeBytes: after.streamBytesSent - before.streamBytesSent,
+    exchangeBytes: after.connectionBytesSent - before.connectionBytesSent,
     busiest: idle === 0 ? 0 : Math.max(...bytesOf().map((bytes, index) => bytes - bytesBefore[index]!)) * 1000 / idle
   }
 })

@@ -97,7 +97,7 @@ it("neither memory nor traffic grows under a steady load", () =>
         yield* Effect.timeoutOption(client.to("n1").Hang(), "100 millis")
       }, Effect.scoped)
 
-      const sentBytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+      const sentBytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().connectionBytesSent
       const bytesByWindow: Array<number> = []
       let bytesBeforeWindow = sentBytes()
       const afterWindow = Effect.gen(function*() {

@@ -50,7 +50,7 @@ describe("an idle node", () => {
             const before = sim.network.totals()
             yield* sim.advance("200 seconds")
             const rate = (key: keyof Counters) => (sim.network.totals()[key] - before[key]) / 4 / 200
-            return { datagrams: rate("datagramBytesSent"), streams: rate("streamBytesSent") }
+            return { datagrams: rate("datagramBytesSent"), streams: rate("connectionBytesSent") }
           })
       )
     const { datagrams, streams } = idle(Swim.defaults.watchedNeighbors)

@@ -18,7 +18,7 @@ export const countConnections = Effect.fnUntraced(
     let total = 0
     const byAddress = new Map<string, number>()
     yield* sim.network.observe((event) => {
-      if (event._tag !== "StreamOpened") return
+      if (event._tag !== "ConnectionOpened") return
       total++
       for (const address of [event.from, event.to]) byAddress.set(address, (byAddress.get(address) ?? 0) + 1)
     })

@@ -24,7 +24,7 @@ describe("presence", () => {
         )
         yield* sim.until(isComplete, { atMost: "1 second", every: "50 millis" })
         yield* sim.advance("5 seconds")
-        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().connectionBytesSent
         const before = bytes()
         const all = Array.from({ length: 1000 }, (_, i) => [`player-n3-${i}`, i === 7 ? -1 : i] as const)
         yield* players(sim, "n3", (players) => players.setAll(all))
@@ -39,7 +39,7 @@ describe("presence", () => {
   it("the traffic returns to normal after a long partition and a restart", () => {
     cluster(5, (sim) =>
       Effect.gen(function*() {
-        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().connectionBytesSent
         const traffic = Effect.gen(function*() {
           yield* sim.advance("1 minute")
           const start = bytes()
@@ -63,7 +63,7 @@ describe("presence", () => {
     cluster(3, (sim) =>
       Effect.gen(function*() {
         const traffic = Effect.gen(function*() {
-          const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+          const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().connectionBytesSent
           yield* sim.advance("3 minutes")
           const before = bytes()
           yield* sim.advance("1 minute")

@@ -16,7 +16,7 @@ const durable = Layer.provide(Carts.layer, ReplicaStore.layerKeyValueStore())
 const startAll = Effect.fnUntraced(function*<R, A, E>(sim: Simulation.Simulation<R>, read: Effect.Effect<A, E, R>) {
   const opened = new Map<string, number>()
   yield* sim.network.observe((event) => {
-    if (event._tag === "StreamOpened") opened.set(event.from, (opened.get(event.from) ?? 0) + 1)
+    if (event._tag === "ConnectionOpened") opened.set(event.from, (opened.get(event.from) ?? 0) + 1)
   })
   const results = yield* Effect.forEach(sim.nodes, ({ name }) => Effect.andThen(sim.start(name), sim.on(name, read)), {
     concurrency: "unbounded"

@@ -16,7 +16,7 @@ const bytesToJoin = Effect.fnUntraced(function*(sim: Simulation.Simulation<Carts
   const nameAt = (address: string) => sim.nodes.find((node) => node.address === address)?.name
   let bytes = 0
   yield* sim.network.observe((event) => {
-    if (event._tag === "StreamSent" && nameAt(event.to) === name && nameAt(event.from)?.[0] !== name[0]) {
+    if (event._tag === "ConnectionDataSent" && nameAt(event.to) === name && nameAt(event.from)?.[0] !== name[0]) {
       bytes += event.bytes
     }
   })

@@ -77,7 +77,7 @@ describe("a member that sends slowly", () => {
           // the entry is the node that gets most bytes from the publisher
           const bytes = new Map<string, number>()
           yield* sim.network.observe((event) => {
-            if (event._tag !== "StreamSent" || event.from !== sim.nodes[0]!.address) return
+            if (event._tag !== "ConnectionDataSent" || event.from !== sim.nodes[0]!.address) return
             bytes.set(event.to, (bytes.get(event.to) ?? 0) + event.bytes)
           })
           yield* publish(sim, "n0", { size })

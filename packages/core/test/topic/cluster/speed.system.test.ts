@@ -121,11 +121,11 @@ describe("a busy topic", () => {
         yield* publish(sim, "n0", { count: 2 })
         yield* sim.advance("1 second")
         yield* sim.inject(fault)
-        const before = sim.network.totals().streamBytesSent
+        const before = sim.network.totals().connectionBytesSent
         yield* publish(sim, "n0")
         yield* sim.advance("3 seconds")
         assert.deepStrictEqual(outcome(heard), { messages: 602, gaps: 0 })
-        assert.isBelow(sim.network.totals().streamBytesSent - before, 1.2 * 2 * 600 * 10_000)
+        assert.isBelow(sim.network.totals().connectionBytesSent - before, 1.2 * 2 * 600 * 10_000)
         for (const { name } of sim.nodes) assert.strictEqual(sim.count(name, MembershipMetrics.suspicions), 0)
       }))
   })

@@ -72,7 +72,7 @@ describe("a topic", () => {
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
           const heard = yield* listen(sim)
-          const sent = () => sim.network.totals().streamBytesSent
+          const sent = () => sim.network.totals().connectionBytesSent
           const before = sent()
           for (let i = 0; i < 3; i++) {
             yield* sim.on("n0", Reports.use((reports) => reports.publish(`${i} `.padEnd(700_000, "x"))))

@@ -35,9 +35,9 @@ const start = Effect.fnUntraced(function*(sim: Sim, zones: string) {
   /** The bytes that have reached each node from another zone. */
   const entered = sim.nodes.map(() => 0)
   yield* sim.network.observe((event) => {
-    if (event._tag !== "DatagramSent" && event._tag !== "StreamSent") return
+    if (event._tag !== "DatagramSent" && event._tag !== "ConnectionDataSent") return
     if (!crosses(event)) return
-    entered[indexOf.get(event.to)!]! += event._tag === "StreamSent" ? event.bytes : event.payload.length
+    entered[indexOf.get(event.to)!]! += event._tag === "ConnectionDataSent" ? event.bytes : event.payload.length
   })
   return { sim, crosses, entered, heard, across: () => entered.reduce((a, b) => a + b) }
 })

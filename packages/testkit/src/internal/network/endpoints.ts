@@ -12,7 +12,7 @@ export class MutableCounters implements Counters {
   datagramBytesReceived = 0
   connections = 0
   openConnections = 0
-  streamBytesSent = 0
+  connectionBytesSent = 0
 }
 
 /**
@@ -33,7 +33,7 @@ export class Endpoint {
   readonly loss: Random.Random
   readonly duplication: Random.Random
   readonly reordering: Random.Random
-  readonly streams: Random.Random
+  readonly tcp: Random.Random
   readonly #seed: string
   // these objects are created on first use, because most endpoints never need them
   #corruptionRandom: Random.Random | undefined
@@ -48,7 +48,8 @@ export class Endpoint {
     this.loss = this.#random("loss")
     this.duplication = this.#random("duplication")
     this.reordering = this.#random("reordering")
-    this.streams = this.#random("streams")
+    // This name seeds the generator, so another name would change the run of every seed.
+    this.tcp = this.#random("streams")
   }
 
   get corruption(): Random.Random {

@@ -25,8 +25,8 @@ export class LinkQueue {
    */
   addDatagram(now: number, size: number, bandwidth: number, capacity: number): number | "LinkFull" {
     this.#setBandwidth(now, bandwidth)
-    const behindStreams = Math.min(this.#busyUntil, now + duration(capacity / 2, bandwidth))
-    const start = Math.max(now, this.#datagramsUntil, behindStreams)
+    const behindConnections = Math.min(this.#busyUntil, now + duration(capacity / 2, bandwidth))
+    const start = Math.max(now, this.#datagramsUntil, behindConnections)
     const waiting = Math.round((start - now) * bandwidth / 1000)
     if (start > now && waiting + size > capacity) return "LinkFull"
     this.#busyUntil = this.#busyUntilAfter(now, size, bandwidth)

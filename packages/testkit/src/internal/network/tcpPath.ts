@@ -57,7 +57,7 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   }
 
   latency(): number {
-    return this.#link.latency(this.sender.streams)
+    return this.#link.latency(this.sender.tcp)
   }
 
   draw(count: number): readonly [size: number, isLost: boolean] {
@@ -121,7 +121,7 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
 
   #drawLoss(): boolean {
     const { loss } = this.#link
-    return loss > 0 && this.sender.streams.nextDoubleUnsafe() < loss
+    return loss > 0 && this.sender.tcp.nextDoubleUnsafe() < loss
   }
 
   #isCut(): boolean {

@@ -336,7 +336,7 @@ export const routine = (model: Model): ReadonlySet<string> =>
 export const legendOrder = (model: Model): ReadonlyArray<number> => {
   const names = model.kinds.map(({ name }) => name)
   const first: ReadonlyArray<string> = [...Wire.tags]
-  const last = ["Undecodable", "Stream"]
+  const last = ["Undecodable", "Connection"]
   const others = names.filter((name) => !first.includes(name) && !last.includes(name)).sort()
   return [...first, ...others, ...last].filter((name) => names.includes(name)).map((name) => names.indexOf(name))
 }

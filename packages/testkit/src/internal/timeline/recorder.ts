@@ -70,7 +70,7 @@ export const recorder = (options?: RecorderOptions): Recorder => {
 }
 
 export const isTraffic = ({ _tag }: SimulationEvent): boolean =>
-  _tag.startsWith("Datagram") || _tag.startsWith("Stream")
+  _tag.startsWith("Datagram") || _tag.startsWith("Connection")
 
 const sizeOf = (event: SimulationEvent): number => "payload" in event ? event.payload.length : 0
 

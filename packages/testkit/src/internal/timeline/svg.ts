@@ -135,7 +135,7 @@ const drawLegend = (model: Model, hidden: View["hidden"], left: number, right: n
     const { colour, count: total, name } = model.kinds[index]!
     const words = `${name} ${count(total)}`
     let dash = ""
-    if (name === "Stream") dash = ` stroke-dasharray="7 3"`
+    if (name === "Connection") dash = ` stroke-dasharray="7 3"`
     else if (name === "PingRequest") dash = ` stroke-dasharray="5 2"`
     return {
       width: 28 + widthOf(words, 11),

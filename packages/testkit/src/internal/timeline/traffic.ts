@@ -23,7 +23,7 @@ const weights: Readonly<Record<string, number>> = {
   Left: 5,
   Suspect: 6,
   Dead: 7,
-  Stream: 8,
+  Connection: 8,
   Undecodable: 9
 }
 
@@ -105,18 +105,18 @@ export class Traffic {
         if (datagram === undefined) return
         return this.#addDatagram(datagram, at, event._tag === "DatagramDelivered" ? "Arrived" : "Lost")
       }
-      case "StreamOpened":
+      case "ConnectionOpened":
         this.#totals.connections++
         this.#getOrAddConnection(event.id, this.#recordDeparture(event))
         return
-      case "StreamSent": {
+      case "ConnectionDataSent": {
         const write = this.#recordDeparture(event)
         const connection = this.#getOrAddConnection(event.id, write)
         connection.isUsed = true
         connection.undelivered.push(write)
         return
       }
-      case "StreamDelivered": {
+      case "ConnectionDataDelivered": {
         const connection = this.#connections.get(event.id)
         if (connection === undefined) return
         const sender = this.#lanes.getOrAddLane(event.from)
@@ -125,7 +125,7 @@ export class Traffic {
         const [write] = connection.undelivered.splice(index, 1)
         return this.#addWrite(connection, write!, at, "Arrived")
       }
-      case "StreamClosed": {
+      case "ConnectionClosed": {
         const hasFailed = event.outcome !== "Closed"
         if (hasFailed) this.#totals.failed++
         const connection = this.#connections.get(event.id)
@@ -212,7 +212,7 @@ export class Traffic {
   }
 
   #addWrite({ opening }: Connection, write: Departure, end: number, delivery: Arrow["delivery"]): void {
-    const kind = this.#getOrAddKind("Stream")
+    const kind = this.#getOrAddKind("Connection")
     this.#kinds[kind]!.count++
     const sort = write.from === opening.from ? "Request" : "Response"
     const content = [{ kind, subject: "", about: undefined }]

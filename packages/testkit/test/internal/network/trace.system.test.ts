@@ -74,14 +74,14 @@ describe("SimulatedNetwork counters and trace", () => {
         datagramBytesReceived: 0,
         connections: 1,
         openConnections: 0,
-        streamBytesSent: 20
+        connectionBytesSent: 20
       })
       assert.deepInclude(network.countersOf(b.address), {
         datagramsReceived: 2,
         datagramBytesReceived: 15,
         connections: 0,
         openConnections: 0,
-        streamBytesSent: 20
+        connectionBytesSent: 20
       })
       assert.deepInclude(network.totals(), {
         datagramsSent: 3,
@@ -90,7 +90,7 @@ describe("SimulatedNetwork counters and trace", () => {
         datagramBytesReceived: 15,
         connections: 1,
         openConnections: 0,
-        streamBytesSent: 40
+        connectionBytesSent: 40
       })
       assert.deepInclude(network.countersOf(addressOf(77)), { datagramsSent: 0 })
     })
@@ -133,12 +133,12 @@ describe("SimulatedNetwork counters and trace", () => {
       assert.deepStrictEqual(events, [
         "0 DatagramSent",
         "1 DatagramDelivered",
-        "1 StreamOpened",
-        "3 StreamSent",
-        "4 StreamDelivered",
-        "4 StreamSent",
-        "5 StreamDelivered",
-        "6 StreamClosed",
+        "1 ConnectionOpened",
+        "3 ConnectionDataSent",
+        "4 ConnectionDataDelivered",
+        "4 ConnectionDataSent",
+        "5 ConnectionDataDelivered",
+        "6 ConnectionClosed",
         "6 Note",
         "6 Note",
         "6 DatagramSent",

@@ -58,15 +58,15 @@ describe("timeline/model", () => {
     const ends = { id: 0, from: address(0), to: address(1) }
     const back = { id: 0, from: address(1), to: address(0) }
     const opened: ReadonlyArray<SimulationEvent> = [
-      { _tag: "StreamOpened", at: 1, ...ends },
-      { _tag: "StreamSent", at: 1, bytes: 10, ...ends }
+      { _tag: "ConnectionOpened", at: 1, ...ends },
+      { _tag: "ConnectionDataSent", at: 1, bytes: 10, ...ends }
     ]
     const answered = arrowsOf([
       ...opened,
-      { _tag: "StreamDelivered", at: 4, ...ends },
-      { _tag: "StreamSent", at: 4, bytes: 20, ...back },
-      { _tag: "StreamDelivered", at: 9, ...back },
-      { _tag: "StreamClosed", at: 9, outcome: "Closed", ...ends }
+      { _tag: "ConnectionDataDelivered", at: 4, ...ends },
+      { _tag: "ConnectionDataSent", at: 4, bytes: 20, ...back },
+      { _tag: "ConnectionDataDelivered", at: 9, ...back },
+      { _tag: "ConnectionClosed", at: 9, outcome: "Closed", ...ends }
     ])
     assert.deepStrictEqual(
       answered.map(({ end, delivery, from, sent, sort, to }) => [sort, from, to, sent, end, delivery]),
@@ -75,11 +75,11 @@ describe("timeline/model", () => {
         ["Response", 1, 0, 4, 9, "Arrived"]
       ]
     )
-    const broken = arrowsOf([...opened, { _tag: "StreamClosed", at: 3, outcome: "Reset", ...ends }])
+    const broken = arrowsOf([...opened, { _tag: "ConnectionClosed", at: 3, outcome: "Reset", ...ends }])
     assert.deepStrictEqual(broken.map(({ delivery, sort }) => [sort, delivery]), [["Request", "Lost"]])
     const refused = arrowsOf([
       opened[0]!,
-      { _tag: "StreamClosed", at: 9, outcome: "Refused", ...ends }
+      { _tag: "ConnectionClosed", at: 9, outcome: "Refused", ...ends }
     ])
     assert.deepStrictEqual(refused.map(({ delivery }) => delivery), ["Lost"])
   })

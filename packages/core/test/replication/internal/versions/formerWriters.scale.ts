@@ -6,7 +6,7 @@ import { Effect, Layer, Schema } from "effect"
 class Flags extends ReplicatedMap.Service<Flags>()("app/Flags", { key: Schema.String, value: Schema.Int }) {}
 
 const bytesSent = ({ network }: Simulation.Simulation) =>
-  network.totals().datagramBytesSent + network.totals().streamBytesSent
+  network.totals().datagramBytesSent + network.totals().connectionBytesSent
 
 it("an idle cluster is quiet after 4,200 writers", { timeout: 600_000 }, () => {
   const layer = (_: unknown, index: number): Layer.Layer<never, unknown, Simulation.Services> =>

@@ -13,7 +13,7 @@ const replace = (sim: Simulation.Simulation, count: number) =>
   Effect.andThen(sim.stop("n2"), sim.start("n2", { id: `api-7d9f8c6b54-${10_000 + count}`, address: "new" }))
 
 const bytesSent = ({ network }: Simulation.Simulation) =>
-  network.totals().datagramBytesSent + network.totals().streamBytesSent
+  network.totals().datagramBytesSent + network.totals().connectionBytesSent
 
 it("a small counter stays exact through many processes with new names", () => {
   Simulation.runSync({ nodes: 3, seed: 1, parts, gossip, layer: Visits.layer }, (sim) =>
