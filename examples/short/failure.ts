@@ -34,13 +34,13 @@ const program = Effect.gen(function*() {
   yield* TestClock.adjust("5 seconds")
 
   yield* Console.log("· alive   PFAIL: it has not answered me for 5 s   FAIL: a majority says so")
-  yield* Console.log("\nOf five nodes, e crashes. What do the others think of e?")
-  yield* network.crash(addressOf("e"))
+  yield* Console.log("\nOf five nodes, e is disconnected. What do the others think of e?")
+  yield* network.disconnect(addressOf("e"))
   yield* watch("e", nodes.slice(0, 4))
 
-  yield* Console.log("\nNow c and d crash. Two of five are no majority, so d stays PFAIL.")
-  yield* network.crash(addressOf("c"))
-  yield* network.crash(addressOf("d"))
+  yield* Console.log("\nNow c and d are disconnected too. Two of five are no majority, so d stays PFAIL.")
+  yield* network.disconnect(addressOf("c"))
+  yield* network.disconnect(addressOf("d"))
   yield* watch("d", nodes.slice(0, 2))
 })
 

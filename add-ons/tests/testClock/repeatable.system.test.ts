@@ -82,7 +82,7 @@ const scenario = Effect.fnUntraced(function*(variant: Variant) {
 
   if (variant.hasCrash !== true) return
   const network = yield* SimulatedNetwork.SimulatedNetwork
-  yield* network.crash(addressOf(variant.nodes))
+  yield* network.disconnect(addressOf(variant.nodes))
   yield* TestClock.adjust("15 seconds")
   assert.strictEqual(Context.get(first, Membership.Membership).getUnsafe(`n${variant.nodes}`)?.status, "Dead")
 })

@@ -48,7 +48,7 @@ export class Network implements MemoryTransport.NetworkModel {
   readonly #dropped: Record<DropReason, number> = {
     Loss: 0,
     Partition: 0,
-    Crash: 0,
+    Disconnected: 0,
     Blocked: 0,
     TooBig: 0,
     LinkFull: 0,

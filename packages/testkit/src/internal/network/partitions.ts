@@ -1,14 +1,16 @@
-/** The partitions and crashed addresses of a simulated network. */
+/** The partitions and disconnected addresses of a simulated network. */
 import type { Address } from "@effect-gossip/core/Address"
 import * as LinkSet from "./linkSet.ts"
 
 export class Partitions {
   readonly #partitions = new Set<LinkSet.LinkSet>()
-  readonly #crashed = new Set<Address>()
+  readonly #disconnected = new Set<Address>()
 
   /** Returns the reason why messages from one address currently cannot reach another one, or `undefined`. */
-  between(from: Address, to: Address): "Partition" | "Crash" | undefined {
-    if (this.#crashed.size > 0 && (this.#crashed.has(from) || this.#crashed.has(to))) return "Crash"
+  between(from: Address, to: Address): "Partition" | "Disconnected" | undefined {
+    if (this.#disconnected.size > 0 && (this.#disconnected.has(from) || this.#disconnected.has(to))) {
+      return "Disconnected"
+    }
     if (this.#partitions.size === 0) return undefined
     for (const partition of this.#partitions) {
       if (LinkSet.includes(partition, from, to)) return "Partition"
@@ -24,16 +26,16 @@ export class Partitions {
     this.#partitions.delete(partition)
   }
 
-  crash(address: Address): void {
-    this.#crashed.add(address)
+  disconnect(address: Address): void {
+    this.#disconnected.add(address)
   }
 
-  restore(address: Address): void {
-    this.#crashed.delete(address)
+  reconnect(address: Address): void {
+    this.#disconnected.delete(address)
   }
 
   clear(): void {
     this.#partitions.clear()
-    this.#crashed.clear()
+    this.#disconnected.clear()
   }
 }

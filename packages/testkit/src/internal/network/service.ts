@@ -112,15 +112,15 @@ export const serviceOf = (network: Network, defaultLink: Link): SimulatedNetwork
     oneWayPartition: (from, to = "others") =>
       Effect.sync(() => partition("one-way partition", linksOf(from, to, false))),
     powerOff: (address) => Effect.sync(() => network.powerOff(identityOf(address))),
-    crash: (address) =>
+    disconnect: (address) =>
       Effect.sync(() => {
-        trace.note(`crash: ${address}`)
-        partitions.crash(identityOf(address))
+        trace.note(`disconnect: ${address}`)
+        partitions.disconnect(identityOf(address))
       }),
-    restore: (address) =>
+    reconnect: (address) =>
       Effect.sync(() => {
-        trace.note(`restore: ${address}`)
-        partitions.restore(identityOf(address))
+        trace.note(`reconnect: ${address}`)
+        partitions.reconnect(identityOf(address))
       }),
     resetConnections: (group = "all", from = "all") =>
       Effect.sync(() => {

@@ -128,7 +128,7 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     return this.#link.rejectsTcp || this.#dropsSilently()
   }
 
-  /** Whether packets are dropped without any answer, because of a firewall, a NAT, a partition or a crash. */
+  /** Whether packets are dropped without any answer, because of a firewall, a NAT, a partition or `disconnect`. */
   #dropsSilently(): boolean {
     const { partitions, routes } = this.#network
     return this.#link.blocksTcp || !routes.admits(this.#callee) || partitions.between(this.from, this.to) !== undefined

@@ -32,7 +32,7 @@ export const codes: {
   drops: {
     Loss: 20,
     Partition: 21,
-    Crash: 22,
+    Disconnected: 22,
     Blocked: 23,
     NotReceiving: 24,
     NoSuchAddress: 25,

@@ -72,18 +72,18 @@ describe("SimulatedNetwork partitions", () => {
   )
 
   both(
-    "a crashed address reaches no address, not even itself, until it is restored",
+    "a disconnected address reaches no address, not even itself, until it is reconnected",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
-      yield* network.crash(b.address)
+      yield* network.disconnect(b.address)
       yield* a.send(b.address, bytes(1))
       yield* b.send(a.address, bytes(2))
       yield* b.send(b.address, bytes(3))
       yield* TestClock.adjust("1 millis")
       assert.deepStrictEqual([a.seen, b.seen], [[], []])
-      assert.strictEqual(network.totals().datagramsDropped.Crash, 3)
-      yield* network.restore(b.address)
+      assert.strictEqual(network.totals().datagramsDropped.Disconnected, 3)
+      yield* network.reconnect(b.address)
       yield* a.send(b.address, bytes(4))
       yield* TestClock.adjust("1 millis")
       assert.deepStrictEqual(b.seen, [4])
@@ -91,13 +91,13 @@ describe("SimulatedNetwork partitions", () => {
   )
 
   both(
-    "heal ends all partitions and crashes",
+    "heal ends all partitions, and reconnects all addresses",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
       yield* network.partition(a.address)
       yield* network.oneWayPartition(b.address, a.address)
-      yield* network.crash(b.address)
+      yield* network.disconnect(b.address)
       yield* network.heal
       yield* a.send(b.address, bytes(1))
       yield* TestClock.adjust("1 millis")

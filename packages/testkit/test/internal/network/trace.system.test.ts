@@ -36,7 +36,7 @@ const chatter = (seed: string | number, link: Partial<SimulatedNetwork.Link> = {
       const cut = yield* network.partition(nodes.slice(0, 3).map((node) => node.address))
       yield* TestClock.adjust("2 seconds")
       yield* cut.heal
-      yield* network.crash(nodes[5]!.address)
+      yield* network.disconnect(nodes[5]!.address)
       yield* TestClock.adjust("2 seconds")
       return { hash: network.traceHash(), totals: network.totals(), lost, arrivals }
     }).pipe(
