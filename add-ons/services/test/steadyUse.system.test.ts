@@ -30,7 +30,7 @@ const useLimiter = Effect.fnUntraced(function*(round: number) {
 it("rate limits, caches and live queries leave nothing in memory", () =>
   Simulation.runSync({
     nodes: 2,
-    gossip: { broadcast: { retention: "2 seconds" }, replication: { retention: "2 seconds" } },
+    gossip: { broadcast: { retention: "2 seconds" }, replication: { maxOfflineTime: "2 seconds" } },
     layer: Layer.mergeAll(GossipRateLimiter.layerStore, GossipPersistence.layer, GossipReactivity.layer)
   }, (sim) =>
     Effect.gen(function*() {

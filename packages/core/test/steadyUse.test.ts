@@ -76,7 +76,7 @@ const useTopic = Effect.fnUntraced(function*(round: number) {
 it("neither memory nor traffic grows under a steady load", () =>
   Simulation.runSync({
     nodes: 2,
-    gossip: { broadcast: { retention: "2 seconds" }, replication: { retention: "2 seconds" } },
+    gossip: { broadcast: { retention: "2 seconds" }, replication: { maxOfflineTime: "2 seconds" } },
     layer: Layer.mergeAll(Sessions.layer, Tags.layer, Players.layer, Chat.layer, Load.layer, Deadlines.layer, Server)
   }, (sim) =>
     Effect.gen(function*() {

@@ -12,7 +12,7 @@ class Notes extends ReplicatedMap.Service<Notes>()("notes", { key: Schema.String
 class Visits extends ReplicatedCrdt.Service<Visits>()("visits", { crdt: GCounter }) {}
 
 /** Removes tombstones after a second. */
-const forgetful = { retention: 1000, antiEntropy: { interval: 100 } }
+const forgetful = { maxOfflineTime: 1000, antiEntropy: { interval: 100 } }
 
 const together = { concurrency: "unbounded" } as const
 

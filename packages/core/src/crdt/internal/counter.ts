@@ -15,7 +15,7 @@
  * of that replica arrived after the retirement, the increment would replace dot 3, and so remove the whole sum.
  *
  * Two retirements agree on the anchor only if both nodes see the same oldest replica. For a counter in an `ORMap`, this
- * can fail after a partition of more than twice the `retention`, and the merge can then erase the whole counter.
+ * can fail after a partition of more than twice `maxOfflineTime`, and the merge can then erase the whole counter.
  *
  * @pure
  */

@@ -1,5 +1,5 @@
 /**
- * All members that may have entries: live members, and dead members that may still return within the retention period.
+ * All members that may have entries: live members, and dead members that may still return within the maximum offline time.
  * `ProtocolContext.members` contains only live members.
  */
 import type { Address } from "../../Address.ts"
@@ -85,7 +85,7 @@ export class Members {
 
   /** Records a change to a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
   update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | undefined {
-    // keep a dead member until the retention period ends, even if the membership protocol has already removed it
+    // keep a dead member for `maxOfflineTime`, even if the membership protocol has already removed it
     if (status === "Forgotten" || (status === "Dead" && this.#dead.has(id))) return undefined
     this.changes++
     const wasDead = this.#dead.delete(id)

@@ -50,7 +50,7 @@ describe("the first sync", () => {
       {
         nodes: 2,
         layer: Layer.provide(layer, ReplicaStore.layerKeyValueStore()),
-        gossip: { replication: { retention: "10 seconds" } }
+        gossip: { replication: { maxOfflineTime: "10 seconds" } }
       },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", fill(1, 1))

@@ -3,7 +3,7 @@ import { forEachEntry } from "../../../src/reconciliation/messages.ts"
 import { scaled } from "../../support/scale.ts"
 import { Cluster } from "./cluster.ts"
 
-const retention = 10_000
+const maxOfflineTime = 10_000
 
 /** Separates the last node from all others for some time, and then reconnects it. Returns the last node. */
 const cutOff = (cluster: Cluster, millis: number, meanwhile: () => void) => {
@@ -27,11 +27,11 @@ const cutOff = (cluster: Cluster, millis: number, meanwhile: () => void) => {
 }
 
 describe("nodes that were cut off", () => {
-  it("a node that was cut off does not bring back deleted entries, even after the retention period", () => {
-    const cluster = new Cluster(4, { retention }).open()
+  it("a node that was cut off does not bring back deleted entries, even after the maximum offline time", () => {
+    const cluster = new Cluster(4, { maxOfflineTime }).open()
     for (const key of ["a", "b", "c"]) cluster.nodes[0]!.set(key, "1")
     cluster.advance(10_000)
-    const away = cutOff(cluster, 3 * retention, () => void cluster.nodes[0]!.set("b", undefined))
+    const away = cutOff(cluster, 3 * maxOfflineTime, () => void cluster.nodes[0]!.set("b", undefined))
     assert.deepStrictEqual(cluster.nodes.map(({ tombstones }) => tombstones), [0, 0, 0, 0])
     assert.strictEqual(away.content, "a=1,b=1,c=1")
     assert.isTrue(cluster.until(() => cluster.isConverged, 20_000))
@@ -40,7 +40,7 @@ describe("nodes that were cut off", () => {
   })
 
   it("a deleted entry does not return if two new nodes have got it from the only node that knew its writer", () => {
-    const cluster = new Cluster(4, { retention }).open()
+    const cluster = new Cluster(4, { maxOfflineTime }).open()
     const writer = cluster.nodes[0]!
     for (const key of ["a", "b"]) writer.set(key, "1")
     cluster.advance(5000)
@@ -59,17 +59,17 @@ describe("nodes that were cut off", () => {
     const [deleter, , holder] = running
     cluster.separates = (from, to) => (from === holder!.index) !== (to === holder!.index)
     deleter!.set("b", undefined)
-    cluster.advance(3 * retention)
+    cluster.advance(3 * maxOfflineTime)
     cluster.separates = () => false
     assert.isTrue(cluster.until(() => cluster.isConverged, 20_000))
     assert.strictEqual(holder!.content, "a=1")
   })
 
-  it("a node that returns after the retention period keeps its own writes, even those older than the cluster's last delete", () => {
-    const cluster = new Cluster(4, { retention }).open()
+  it("a node that returns after the maximum offline time keeps its own writes, even those older than the cluster's last delete", () => {
+    const cluster = new Cluster(4, { maxOfflineTime }).open()
     cluster.nodes[0]!.set("a", "1")
     cluster.advance(20_000)
-    const away = cutOff(cluster, 3 * retention, () => {
+    const away = cutOff(cluster, 3 * maxOfflineTime, () => {
       cluster.nodes.at(-1)!.set("early", "1")
       cluster.advance(1000)
       cluster.nodes[0]!.set("a", undefined)
@@ -82,11 +82,11 @@ describe("nodes that were cut off", () => {
   })
 
   it("a node that was cut off does not delete entries that the other nodes have written", () => {
-    const cluster = new Cluster(4, { retention }).open()
+    const cluster = new Cluster(4, { maxOfflineTime }).open()
     cluster.nodes[0]!.set("a", "1")
     cluster.nodes[0]!.set("b", "1")
     cluster.advance(20_000)
-    cutOff(cluster, 3 * retention, () => {
+    cutOff(cluster, 3 * maxOfflineTime, () => {
       cluster.nodes[0]!.set("c", "1")
       cluster.advance(2000)
       cluster.nodes.at(-1)!.set("b", undefined)
@@ -96,8 +96,8 @@ describe("nodes that were cut off", () => {
     assert.isTrue(cluster.nodes.slice(0, 3).every((node) => node.happened("Dropped").length <= 1))
   })
 
-  it("a node that was cut off loses no entries if it returns before the retention period has passed", () => {
-    const cluster = new Cluster(4, { retention }).open()
+  it("a node that was cut off loses no entries if it returns before the maximum offline time has passed", () => {
+    const cluster = new Cluster(4, { maxOfflineTime }).open()
     cluster.nodes[0]!.set("a", "1")
     cluster.advance(2000)
     cutOff(cluster, 5000, () => {
@@ -113,7 +113,7 @@ describe("nodes that were cut off", () => {
 
 describe("new nodes", () => {
   it("a new node keeps the writes it made before joining, even if its peers have garbage-collected newer tombstones", () => {
-    const cluster = new Cluster(4, { retention })
+    const cluster = new Cluster(4, { maxOfflineTime })
     const fresh = cluster.nodes[3]!
     cluster.separates = (from, to) => (from === 3) !== (to === 3)
     for (const node of cluster.nodes) {

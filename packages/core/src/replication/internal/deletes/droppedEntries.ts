@@ -1,6 +1,6 @@
 /**
- * Entries that were dropped because other members reported them as deleted. The application can restore them until the
- * retention period ends, or until the key is written again.
+ * Entries that were dropped because other members reported them as deleted. The application can restore them for
+ * `maxOfflineTime`, or until the key is written again.
  */
 import { isAfter, type Time } from "../clock/timestamp.ts"
 import type { VersionedValue } from "../collection/encoding.ts"

@@ -18,7 +18,7 @@ export interface Tombstone extends Time {
 /** The regular removal of old tombstones. */
 export interface Sweep extends SweepTimes {
   readonly _tag: "Sweep"
-  /** The start of the retention period. */
+  /** The cluster time minus `maxOfflineTime`. */
   readonly oldest: Time
 }
 
@@ -51,6 +51,6 @@ export const mayRemove = (tombstone: Tombstone, isSettled: boolean, occasion: Oc
   // 4. The tombstone of an expired write stays until that write has expired at all nodes.
   if (lifetime !== undefined && mayLiveAtPeers(lifetime, millis, occasion)) return false
 
-  // 5. An unsettled tombstone stays for the retention period, because the vector would not recognize the deleted write.
+  // 5. An unsettled tombstone stays for the maximum offline time, because the vector would not recognize the deleted write.
   return isSettled || isAfter(occasion.oldest, tombstone)
 }

@@ -8,13 +8,13 @@ import { Cluster, type ClusterOptions, type Node } from "../cluster.ts"
 import { crash, replace, type Replacement, separate } from "../deploys.ts"
 
 const Counts = ORMap({ key: Schema.String, value: GCounter })
-const retention = 30_000
+const maxOfflineTime = 30_000
 /** The time from a notice to the retirement. */
-const wait = 2 * retention + 30_000
+const wait = 2 * maxOfflineTime + 30_000
 const year = 365 * 86_400_000
 
 const open = (nodes: number, options: ClusterOptions = {}) =>
-  new Cluster(nodes, { kind: { _tag: "crdt", states: statesOf(Counts.kind) }, retention, ...options }).open()
+  new Cluster(nodes, { kind: { _tag: "crdt", states: statesOf(Counts.kind) }, maxOfflineTime, ...options }).open()
 
 const stateOf = (node: Node) => (node.handle.read(stateKey)?.state ?? Counts.empty) as typeof Counts.empty
 const add = (node: Node, by = 1, name = "visits") =>
@@ -59,11 +59,11 @@ describe("a counter with former writers", () => {
     const cluster = open(4)
     add(cluster.nodes[3]!, 100)
     announceRetirement(cluster)
-    cluster.advance(wait - retention / 2)
+    cluster.advance(wait - maxOfflineTime / 2)
     separate(cluster, [2, 3])
     assert.isFalse(cluster.nodes.some(hasRetired))
     for (const node of cluster.nodes) add(node, 1000)
-    cluster.advance(retention)
+    cluster.advance(maxOfflineTime)
     assert.isTrue(cluster.nodes.every(hasRetired))
     separate(cluster, [])
     cluster.advance(5000)
@@ -79,10 +79,10 @@ describe("a counter with former writers", () => {
     cluster.advance(100)
     crash(cluster, 4)
     announceRetirement(cluster)
-    cluster.advance(retention - 11_000)
+    cluster.advance(maxOfflineTime - 11_000)
     separate(cluster, [0, 1])
     replace(cluster, 4, { keepsStore: true })
-    cluster.advance(retention)
+    cluster.advance(maxOfflineTime)
     separate(cluster, [])
     assert.isTrue(cluster.until(() => cluster.nodes.every(hasRetired), 2 * wait))
     assert.deepStrictEqual(values(cluster), [1117, 1117, 1117, 1117, 1117])
@@ -126,7 +126,7 @@ describe("a counter with former writers", () => {
       cluster.skews = [skew, skew]
       for (const index of [0, 1]) crash(cluster, index)
       for (const index of [0, 1]) add(replace(cluster, index, { keepsStore: true }))
-      cluster.advance(2 * retention)
+      cluster.advance(2 * maxOfflineTime)
       assert.isFalse(cluster.nodes.some(hasRetired))
       assert.isTrue(cluster.until(() => cluster.nodes.every(hasRetired), wait))
       assert.deepStrictEqual(values(cluster), [19, 19])
@@ -156,7 +156,7 @@ describe("a counter with former writers", () => {
     const [fresh] = open(1).nodes
     add(fresh!)
     fresh!.update(() => due)
-    fresh!.cluster.advance(retention)
+    fresh!.cluster.advance(maxOfflineTime)
     assert.isFalse(hasRetired(fresh!))
   })
 
@@ -186,7 +186,7 @@ describe("a set with former writers", () => {
   const tagsOf = (node: Node) => (node.handle.read(stateKey)?.state ?? Tags.empty) as typeof Tags.empty
   const tag = (node: Node, name: string) => node.update((_, writer) => Tags.add(tagsOf(node), writer, name))
 
-  it("keeps the writes of a node that was cut off for much longer than the retention", () => {
+  it("keeps the writes of a node that was cut off for much longer than the maximum offline time", () => {
     const cluster = open(3, { kind })
     tag(cluster.nodes[2]!, "shared")
     cluster.advance(1000)

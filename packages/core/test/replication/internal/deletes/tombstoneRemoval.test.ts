@@ -59,8 +59,8 @@ describe("a sweep", () => {
   check([
     ["keeps a young delete", deleted(1000), sweep(), "never"],
     ["removes an old delete", deleted(999), sweep(), "if settled"],
-    ["keeps an unsettled delete for the retention period", deleted(200), sweep(), "if settled"],
-    ["removes any delete after the retention period", deleted(199), sweep(), "always"],
+    ["keeps an unsettled delete for the maximum offline time", deleted(200), sweep(), "if settled"],
+    ["removes any delete after the maximum offline time", deleted(199), sweep(), "always"],
     ["keeps a write that is alive by the cluster time", expired({ timeToLive: 560 }), sweep(), "never"],
     ["removes a write that has expired by the cluster time", expired({ timeToLive: 559 }), sweep(), "if settled"],
     ["ignores wall clocks for a write that is not from a store", expired(), sweep({ aheadBy: 99 }), "if settled"]

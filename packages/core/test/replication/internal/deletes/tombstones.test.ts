@@ -352,8 +352,8 @@ describe("entries that others report as deleted", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every((node) => node.get("a") === "1"), 10_000))
   })
 
-  it("a dropped entry cannot be restored when the retention period has passed, or when its key was written again", () => {
-    const { cluster, dead } = withOneDead(2, { retention: 100_000 })
+  it("a dropped entry cannot be restored when the maximum offline time has passed, or when its key was written again", () => {
+    const { cluster, dead } = withOneDead(2, { maxOfflineTime: 100_000 })
     for (const key of ["a", "b"]) cluster.nodes[0]!.set(key, undefined)
     cluster.advance(90_000)
     reunite(cluster)

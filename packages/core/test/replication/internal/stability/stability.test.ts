@@ -150,8 +150,8 @@ describe("stability", () => {
     assert.deepStrictEqual(progress()?.lacking, [{ node: "n001", why: "Behind" }])
   })
 
-  it("tombstones stay for the retention period if that is shorter than a minute", () => {
-    const cluster = new Cluster(3, { retention: 20_000 }).open()
+  it("tombstones stay for the maximum offline time if that is shorter than a minute", () => {
+    const cluster = new Cluster(3, { maxOfflineTime: 20_000 }).open()
     cluster.nodes[1]!.set("a", "1")
     cluster.advance(500)
     cluster.crash(2)

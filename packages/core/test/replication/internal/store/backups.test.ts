@@ -2,11 +2,11 @@ import { assert, describe, it } from "@effect/vitest"
 import { Cluster, type ClusterOptions, type Node, type Stored } from "../cluster.ts"
 import { copyOf, separate, startWith, stop } from "../deploys.ts"
 
-const retention = 5000
+const maxOfflineTime = 5000
 
 /** Makes a cluster with the key `old`. Returns a backup of its first node, which has written the key. */
 const withBackup = (count: number, options: ClusterOptions = {}) => {
-  const cluster = new Cluster(count, { isDurable: true, retention, ...options }).open()
+  const cluster = new Cluster(count, { isDurable: true, maxOfflineTime, ...options }).open()
   cluster.nodes[0]!.write("old", "1")
   cluster.advance(3000)
   return { cluster, backup: copyOf(cluster.nodes[0]!.stored) }
@@ -22,7 +22,7 @@ const writeAndDelete = (node: Node, key: string) => {
   node.write(key, "1")
   node.cluster.advance(1000)
   node.write("other", undefined)
-  node.cluster.advance(2 * retention)
+  node.cluster.advance(2 * maxOfflineTime)
 }
 
 const assertAfterMeeting = (cluster: Cluster, expected: string) => {
@@ -65,7 +65,7 @@ for (const behind of [0, 15_000]) {
     it.each([1, 2, 6])("if all %i nodes return to a backup, although the key was deleted after it", (count) => {
       const { backup, cluster } = withBackup(count)
       cluster.nodes[0]!.write("old", undefined)
-      cluster.advance(2 * retention)
+      cluster.advance(2 * maxOfflineTime)
       setClocksBack(cluster, behind)
       for (const { index } of cluster.nodes) stop(cluster, index)
       for (const { index } of cluster.nodes) restore(cluster, index, backup)
@@ -79,7 +79,7 @@ describe("a restored store", () => {
   it.each([2, 3, 6])("does not delete a key again that was written after the backup, with %i nodes", (count) => {
     const { cluster } = withBackup(count)
     cluster.nodes[0]!.write("old", undefined)
-    cluster.advance(2 * retention)
+    cluster.advance(2 * maxOfflineTime)
     const backup = copyOf(cluster.nodes[0]!.stored)
     cluster.nodes[0]!.write("old", "2")
     cluster.advance(3000)
@@ -98,7 +98,7 @@ describe("a restored store", () => {
       restore(cluster, 0, deploys === 0 ? backup : cluster.nodes[0]!.stored).write("copy", "1")
       cluster.advance(1000)
     }
-    cluster.advance(2 * retention)
+    cluster.advance(2 * maxOfflineTime)
     writeAndDelete(cluster.nodes[0]!, "copy")
     for (const { index, stored } of cluster.nodes.slice(1)) startWith(cluster, index, stored)
     assertAfterMeeting(cluster, "copy=1,live=1,old=1")

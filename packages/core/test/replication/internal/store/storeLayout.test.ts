@@ -15,7 +15,7 @@ const twoStores = () => {
 
 describe("the stored rows of a version vector", () => {
   it("give the same vector after each restart, and leave the store when they are pruned", () => {
-    const cluster = new Cluster(2, { isDurable: true, retention: 2000 }).open()
+    const cluster = new Cluster(2, { isDurable: true, maxOfflineTime: 2000 }).open()
     for (let deploy = 0; deploy < 30; deploy++) {
       const node = cluster.nodes[0]!
       node.write("a", `${deploy}`)

@@ -7,7 +7,7 @@ class Flags extends ReplicatedMap.Service<Flags>()("app/Flags", { key: Schema.St
 class Visits extends ReplicatedCrdt.Service<Visits>()("app/Visits", { crdt: Crdt.GCounter, maxValueSize: 1024 }) {}
 
 const parts = Swim.layer({ deadRetention: "10 seconds" })
-const gossip = { replication: { retention: "10 seconds" } } as const
+const gossip = { replication: { maxOfflineTime: "10 seconds" } } as const
 
 const replace = (sim: Simulation.Simulation, count: number) =>
   Effect.andThen(sim.stop("n2"), sim.start("n2", { id: `api-7d9f8c6b54-${10_000 + count}`, address: "new" }))

@@ -5,7 +5,7 @@ import { replicaId } from "../../../../src/replication/internal/versions/version
 import { Cluster } from "../cluster.ts"
 import { crash, replace, separate } from "../deploys.ts"
 
-const retention = 20_000
+const maxOfflineTime = 20_000
 
 /** Replaces the first `nodes` nodes with 30 processes that each write once, and waits until they are forgotten. */
 const deploy = (cluster: Cluster, nodes: number): void => {
@@ -13,7 +13,7 @@ const deploy = (cluster: Cluster, nodes: number): void => {
     replace(cluster, i % nodes).write("deploy", "1")
     cluster.advance(5000)
   }
-  cluster.advance(2 * retention)
+  cluster.advance(2 * maxOfflineTime)
 }
 
 const vectorsOf = ({ nodes }: Cluster) => nodes.map(({ collection }) => collection.writes.observed)
@@ -21,7 +21,7 @@ const vectorsOf = ({ nodes }: Cluster) => nodes.map(({ collection }) => collecti
 describe("a version vector with former writers", () => {
   for (const nodes of [2, 4]) {
     it(`stays small, and equal at all nodes, in a cluster of ${nodes}`, () => {
-      const cluster = new Cluster(nodes, { retention }).open()
+      const cluster = new Cluster(nodes, { maxOfflineTime }).open()
       deploy(cluster, nodes)
       replace(cluster, 0)
       cluster.advance(10_000)
@@ -31,7 +31,7 @@ describe("a version vector with former writers", () => {
   }
 
   it("needs no sessions while 4,200 writers are forgotten, although the clocks differ", () => {
-    const cluster = new Cluster(3, { retention: 240_000, skew: (random) => random.int(4000) }).open()
+    const cluster = new Cluster(3, { maxOfflineTime: 240_000, skew: (random) => random.int(4000) }).open()
     const start = cluster.wallClockOf(0) - 100_000
     const rows = Array.from({ length: 4200 }, (_, i) => ({ replica: replicaId("pod", i), ...atMillis(start + 20 * i) }))
     for (const vector of vectorsOf(cluster)) vector.raiseAll(rows)
@@ -50,7 +50,7 @@ describe("a version vector with former writers", () => {
     return cluster
   }
 
-  it("adds no traffic to sessions within the retention", () => {
+  it("adds no traffic to sessions within the maximum offline time", () => {
     const [fresh, old] = [withWriters(0), withWriters(200)].map((cluster) => {
       for (let i = 0; i < 40; i++) {
         if (i === 10) cluster.nodes.forEach(({ sent }) => sent.bytes = 0)
@@ -71,7 +71,7 @@ describe("a version vector with former writers", () => {
   })
 
   it("keeps a key deleted when an old store returns after all processes were replaced", () => {
-    const cluster = new Cluster(4, { retention, formerWriters: 16, isDurable: true }).open()
+    const cluster = new Cluster(4, { maxOfflineTime, formerWriters: 16, isDurable: true }).open()
     for (const key of ["deleted", "kept"]) cluster.nodes[3]!.write(key, "1")
     cluster.advance(3000)
     crash(cluster, 3)
@@ -82,8 +82,8 @@ describe("a version vector with former writers", () => {
     for (const { content } of cluster.nodes) assert.strictEqual(content, "deploy=1,kept=1")
   })
 
-  it("keeps the writes of a node that was cut off for longer than the retention", () => {
-    const cluster = new Cluster(4, { retention, formerWriters: 16 }).open()
+  it("keeps the writes of a node that was cut off for longer than the maximum offline time", () => {
+    const cluster = new Cluster(4, { maxOfflineTime, formerWriters: 16 }).open()
     cluster.nodes[3]!.set("deleted", "1")
     cluster.advance(5000)
     separate(cluster, [3])
@@ -96,8 +96,8 @@ describe("a version vector with former writers", () => {
     for (const { content } of cluster.nodes) assert.strictEqual(content, "deploy=1,unshared=1")
   })
 
-  it("keeps the writes of two nodes that were cut off for longer than the retention, and have restarted", () => {
-    const cluster = new Cluster(5, { retention, isDurable: true }).open()
+  it("keeps the writes of two nodes that were cut off for longer than the maximum offline time, and have restarted", () => {
+    const cluster = new Cluster(5, { maxOfflineTime, isDurable: true }).open()
     cluster.nodes[3]!.write("deleted", "1")
     cluster.advance(5000)
     separate(cluster, [3, 4])
@@ -112,9 +112,9 @@ describe("a version vector with former writers", () => {
   })
 
   it("does not adopt `prunedUpTo` from a single member", () => {
-    const cluster = new Cluster(3, { retention }).open()
+    const cluster = new Cluster(3, { maxOfflineTime }).open()
     vectorsOf(cluster)[2]!.pruneUpTo(atMillis(cluster.wallClockOf(2)))
-    cluster.advance(3 * retention)
+    cluster.advance(3 * maxOfflineTime)
     for (const { prunedUpTo } of vectorsOf(cluster).slice(0, 2)) assert.strictEqual(prunedUpTo.millis, 0)
   })
 })

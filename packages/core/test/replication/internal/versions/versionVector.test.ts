@@ -88,7 +88,7 @@ describe("version vectors", () => {
     assert.strictEqual(vector.size, keptRows)
   })
 
-  it("if too many replicas have written within the retention period, a vector keeps those that wrote last", () => {
+  it("if too many replicas have written within the maximum offline time, a vector keeps those that wrote last", () => {
     const replicas = Array.from({ length: maxReplicas + 2 }, (_, i) => ({ replica: replicaId("a", i), ...at(i + 1) }))
     const [one, other] = [new VersionVector(), new VersionVector()]
     for (const row of replicas) assert.isTrue(one.raise(row.replica, row))
