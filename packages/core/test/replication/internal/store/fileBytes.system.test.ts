@@ -8,7 +8,7 @@ import { storeVersion } from "../../../../src/internal/encoding/formatVersion.ts
 import { assertCommitted, fromHex, readCommitted, versionsToRead } from "../../../formats/committed.ts"
 
 const open = (directory: string) =>
-  Effect.flatMap(ReplicaStore.makeFileSystem({ directory, isFlushed: false }), (store) => store.open("app/Prices"))
+  Effect.flatMap(ReplicaStore.makeFileSystem({ directory, fsync: false }), (store) => store.open("app/Prices"))
 
 const put = (key: number, record: number): ReplicaStore.Batch => ({
   puts: [[Uint8Array.of(key), Uint8Array.of(record)]],

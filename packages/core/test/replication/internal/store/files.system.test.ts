@@ -41,7 +41,7 @@ const keys = (directory: string, options: ReplicaStore.KeyValueStoreOptions = {}
 ReplicaStoreSuite.suite("a replica store in files", { storage: Effect.map(temporary, (directory) => files(directory)) })
 
 ReplicaStoreSuite.suite("a replica store in files that are not flushed", {
-  storage: Effect.map(temporary, (directory) => files(directory, { isFlushed: false }))
+  storage: Effect.map(temporary, (directory) => files(directory, { fsync: false }))
 })
 
 ReplicaStoreSuite.suite("a replica store over a KeyValueStore in files", {
@@ -189,7 +189,7 @@ describe("damaged files", () => {
   it.live("a damaged file is either reported as damaged, or read up to the damaged position", () =>
     Effect.gen(function*() {
       const directory = yield* temporary
-      yield* write(files(directory, { isFlushed: false }), 0, 5)
+      yield* write(files(directory, { fsync: false }), 0, 5)
       const name = fs.readdirSync(directory)[0]!
       const file = path.join(directory, name)
       const whole = fs.readFileSync(file)
@@ -198,12 +198,12 @@ describe("damaged files", () => {
           fs.rmSync(directory, { recursive: true })
           fs.mkdirSync(directory)
           fs.writeFileSync(file, damaged)
-          const exit = yield* Effect.result(open(files(directory, { isFlushed: false })))
+          const exit = yield* Effect.result(open(files(directory, { fsync: false })))
           if (exit._tag === "Failure") {
             assert.strictEqual(exit.failure.reason._tag, "StoreDamaged")
             assert.include(exit.failure.message, name)
             assert.deepStrictEqual(fs.readFileSync(file), Buffer.from(damaged))
-            const recovered = yield* open(files(directory, { isFlushed: false, onDamage: "recover" }))
+            const recovered = yield* open(files(directory, { fsync: false, onDamage: "recover" }))
             assert.isFalse(recovered.isConsistent)
             assert.strictEqual(recovered.count, 4)
             assert.isTrue(fs.existsSync(`${file}.damaged`))
@@ -215,7 +215,7 @@ describe("damaged files", () => {
               Array.from({ length: exit.success.count }, (_, i) => `key ${i}`)
             )
           }
-          const after = yield* open(files(directory, { isFlushed: false }))
+          const after = yield* open(files(directory, { fsync: false }))
           assert.deepStrictEqual(after.losses, [])
         }
       }
@@ -516,11 +516,11 @@ const observed = (told: Array<string>, fault: { isFull: boolean }) =>
   )
 
 it.live.each([true, false])(
-  "a node flushes a write to the disk only with `isFlushed` (%s)",
-  (isFlushed) =>
+  "a node flushes a write to the disk only with `fsync` (%s)",
+  (fsync) =>
     Effect.gen(function*() {
       const told: Array<string> = []
-      const store = ReplicaStore.layerFileSystem({ directory: yield* temporary, isFlushed }).pipe(
+      const store = ReplicaStore.layerFileSystem({ directory: yield* temporary, fsync }).pipe(
         Layer.provide(observed(told, { isFull: false })),
         Layer.provide(NodeServices.layer)
       )
@@ -536,13 +536,13 @@ it.live.each([true, false])(
       told.length = 0
       yield* Effect.provideContext(fill(1), context)
       assert.include(told, "write .log")
-      assert.strictEqual(told.includes("flush .log"), isFlushed)
+      assert.strictEqual(told.includes("flush .log"), fsync)
     })
 )
 
 describe("snapshots", () => {
   const run = Effect.fnUntraced(function*(directory: string, told: Array<string>, fault: { isFull: boolean }) {
-    const layer = ReplicaStore.layerFileSystem({ directory, isFlushed: false }).pipe(
+    const layer = ReplicaStore.layerFileSystem({ directory, fsync: false }).pipe(
       Layer.provide(observed(told, fault)),
       Layer.provide(NodeServices.layer),
       Layer.orDie

@@ -24,7 +24,7 @@ const open = <A, E>(directory: string, use: (store: ReplicaStore.CollectionStore
   }).pipe(
     Effect.scoped,
     Effect.provide([
-      Layer.provide(ReplicaStore.layerFileSystem({ directory, isFlushed: false }), NodeServices.layer),
+      Layer.provide(ReplicaStore.layerFileSystem({ directory, fsync: false }), NodeServices.layer),
       Logger.layer([])
     ])
   )

@@ -16,7 +16,7 @@ interface Log {
 }
 
 /**
- * Writes with `isFlushed: false`, cuts the power when the first snapshot begins, and opens the store again.
+ * Writes with `fsync: false`, cuts the power when the first snapshot begins, and opens the store again.
  * `survivor` returns the bytes of a log that have reached the disk, or `undefined` if its name has not.
  */
 const openAfterPowerCut = Effect.fnUntraced(
@@ -48,7 +48,7 @@ const openAfterPowerCut = Effect.fnUntraced(
         if (path.endsWith(".tmp")) cutPower()
         return Object.create(file, { sync: { value: Effect.sync(() => onSync(path)) } })
       })
-    const store = yield* ReplicaStore.makeFileSystem({ directory, isFlushed: false }).pipe(
+    const store = yield* ReplicaStore.makeFileSystem({ directory, fsync: false }).pipe(
       Effect.provideService(FileSystem.FileSystem, { ...real, open })
     )
     const map = yield* store.open("map")
@@ -56,7 +56,7 @@ const openAfterPowerCut = Effect.fnUntraced(
       yield* map.commit({ puts: [[Uint8Array.of(1), new Uint8Array(100_000)]], removes: [], meta: Uint8Array.of(i) })
     }
     yield* Deferred.await(cut)
-    const restarted = yield* ReplicaStore.makeFileSystem({ directory: after, isFlushed: false })
+    const restarted = yield* ReplicaStore.makeFileSystem({ directory: after, fsync: false })
     return yield* (yield* restarted.open("map")).load
   }
 )
