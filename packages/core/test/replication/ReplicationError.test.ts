@@ -7,9 +7,9 @@ const message = (count: number | undefined, lagging: ReadonlyArray<LaggingMember
 describe("NotStable", () => {
   it("names the members that may lack the write, with the reason", () => {
     assert.strictEqual(message(undefined, []), "some members have not answered yet")
-    assert.strictEqual(message(1, [{ node: "a", why: "Behind" }]), "members that may lack it: a")
+    assert.strictEqual(message(1, [{ node: "a", reason: "Behind" }]), "members that may lack it: a")
     assert.strictEqual(
-      message(5, [{ node: "a", why: "Refusing" }, { node: "b", why: "NotOpen" }]),
+      message(5, [{ node: "a", reason: "Refusing" }, { node: "b", reason: "NotOpen" }]),
       "members that may lack it: a (it refuses writes), b (it has not opened it), 3 more"
     )
   })

@@ -17,7 +17,7 @@ export const awaitStable = Effect.fnUntraced(function*(
   options: { readonly timeout: Duration.Input }
 ) {
   const { timeout } = yield* decode(Options, options)
-  let latest: Progress = { isStable: false, count: undefined, lacking: [] }
+  let latest: Progress = { isStable: false, count: undefined, lagging: [] }
   const done = yield* progress.pipe(
     Stream.runForEach((progress) =>
       Effect.sync(() => {
@@ -27,5 +27,5 @@ export const awaitStable = Effect.fnUntraced(function*(
     Effect.timeoutOption(timeout)
   )
   if (Option.isSome(done) && latest.isStable) return
-  return yield* fail(new NotStable({ collection, timeout, count: latest.count, lagging: latest.lacking }))
+  return yield* fail(new NotStable({ collection, timeout, count: latest.count, lagging: latest.lagging }))
 })

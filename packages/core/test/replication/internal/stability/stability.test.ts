@@ -59,7 +59,7 @@ describe("stability", () => {
     cluster.nodes[2]!.close()
     const progress = watch(cluster, 1)
     cluster.advance(3000)
-    assert.deepStrictEqual(progress()?.lacking, [{ node: "n002", why: "NotOpen" }])
+    assert.deepStrictEqual(progress()?.lagging, [{ node: "n002", reason: "NotOpen" }])
     cluster.nodes[2]!.open()
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
   })
@@ -147,7 +147,7 @@ describe("stability", () => {
     cluster.present(cluster.nodes[0]!, cluster.restart(1, false))
     cluster.dead(cluster.nodes[0]!, cluster.nodes[2]!)
     cluster.advance(500)
-    assert.deepStrictEqual(progress()?.lacking, [{ node: "n001", why: "Behind" }])
+    assert.deepStrictEqual(progress()?.lagging, [{ node: "n001", reason: "Behind" }])
   })
 
   it("tombstones stay for the maximum offline time if that is shorter than a minute", () => {
@@ -246,7 +246,7 @@ describe("stability", () => {
     cluster.advance(1000)
     const told = cluster.nodes[0]!.happened("Progress").at(-1)!
     assert.strictEqual(told.count, 11)
-    assert.deepStrictEqual(told.lacking.map(({ node }) => node), [1, 2, 3, 4, 5, 6, 7, 8].map(nameOf))
+    assert.deepStrictEqual(told.lagging.map(({ node }) => node), [1, 2, 3, 4, 5, 6, 7, 8].map(nameOf))
   })
 })
 
