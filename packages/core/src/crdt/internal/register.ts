@@ -7,9 +7,9 @@
 import { of, type Replica } from "../causalContext.ts"
 import { nextDot, type State } from "../state.ts"
 import type { DotFun, Payload } from "./dotStore.ts"
-import type { Held, Values } from "./values.ts"
+import type { StoredValue, Values } from "./values.ts"
 
-export const payload = <A>(values: Values<A>): Payload<Held<A>> => ({
+export const payload = <A>(values: Values<A>): Payload<StoredValue<A>> => ({
   join: (a, b) => b.text > a.text ? b : a,
   isEqual: (a, b) => a.text === b.text,
   write: (writer, { text }) => writer.string(text),
