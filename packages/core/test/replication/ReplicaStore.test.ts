@@ -211,7 +211,7 @@ describe("ReplicaStore", () => {
       assert.deepStrictEqual(found.entries, { a: "1", c: "3" })
       assert.strictEqual(found.meta, "c 3")
       assert.isFalse(found.isConsistent)
-      assert.deepStrictEqual(found.losses.map(({ piece }) => piece), [key])
+      assert.deepStrictEqual(found.losses.map(({ location }) => location), [key])
       assert.deepStrictEqual(values.get(`${key}.damaged`), before.get(key!))
       // the damage is reported only once, but `isConsistent` stays false until the next commit with metadata
       const again = yield* recovered(layer())
@@ -260,9 +260,9 @@ describe("ReplicaStore", () => {
         const found = yield* recovered(layer())
         assert.deepStrictEqual(found.entries, { a: "1", b: "2" })
         assert.isTrue(found.isConsistent)
-        assert.deepStrictEqual(found.losses.map(({ isTail, piece }) => ({ isTail, piece })), [{
+        assert.deepStrictEqual(found.losses.map(({ isTail, location }) => ({ isTail, location })), [{
           isTail: true,
-          piece: torn
+          location: torn
         }])
         assert.deepStrictEqual((yield* recovered(layer())).losses, [])
       }
@@ -272,7 +272,7 @@ describe("ReplicaStore", () => {
   const damage = Schema.Struct({
     commits: between(1, 12),
     snapshotAt: between(0, 12),
-    piece: between(0, 100),
+    file: between(0, 100),
     at: between(0, 10_000),
     flip: Schema.Union([between(1, 255), Schema.Literal("cut"), Schema.Literal("grow")])
   })
@@ -301,7 +301,7 @@ describe("ReplicaStore", () => {
       }))
     )
   })
-  const makePieces = (commits: number, snapshotAt: number, usesEndMarker: boolean) => {
+  const makeFiles = (commits: number, snapshotAt: number, usesEndMarker: boolean) => {
     const at = Math.min(snapshotAt, commits)
     const rest = Array.from({ length: commits - at }, (_, i) => batchFrame(at + 1 + i))
     const snapshots = at === 0 ? [] : [snapshotOf(at, "snapshot")]
@@ -315,15 +315,15 @@ describe("ReplicaStore", () => {
     it.effect.prop(
       `reports each changed, missing or additional byte (${usesEndMarker ? "files" : "keys"})`,
       { damage },
-      ({ damage: { at, commits, flip, piece, snapshotAt } }) =>
+      ({ damage: { at, commits, flip, file, snapshotAt } }) =>
         Effect.sync(() => {
-          const found = makePieces(commits, snapshotAt, usesEndMarker)
+          const found = makeFiles(commits, snapshotAt, usesEndMarker)
           const whole = restored(spaceId, found, usesEndMarker)
           assert.deepStrictEqual(whole.losses, [])
           assert.strictEqual(whole.contents.entries.size, commits)
           assert.strictEqual(whole.number, commits)
-          const pieces = [...found.snapshots, ...found.logs]
-          const target = pieces[piece % pieces.length]!
+          const files = [...found.snapshots, ...found.logs]
+          const target = files[file % files.length]!
           const position = at % target.bytes.length
           const damaged = flip === "cut"
             ? target.bytes.slice(0, position)
@@ -338,7 +338,7 @@ describe("ReplicaStore", () => {
             usesEndMarker
           )
           assert.isAtLeast(outcome.losses.length, 1)
-          assert.isTrue(outcome.losses.every((loss) => loss.piece === target.name), JSON.stringify(outcome.losses))
+          assert.isTrue(outcome.losses.every((loss) => loss.location === target.name), JSON.stringify(outcome.losses))
           assert.isUndefined(outcome.log)
           // all entries outside of the damaged frame are unchanged
           for (const [key, value] of outcome.contents.entries) assert.strictEqual(text(value), `v${key}`)
@@ -363,7 +363,7 @@ describe("ReplicaStore", () => {
       bytes: encode(spaceId, ...frames)
     })
     const problems = (...found: Array<Parameters<typeof recover>[1]>) =>
-      found.map((pieces) => restored(spaceId, pieces, true).losses.map(({ problem }) => problem).join("; "))
+      found.map((files) => restored(spaceId, files, true).losses.map(({ problem }) => problem).join("; "))
     const end = (number: number) => ({ kind: Kind.end, number })
     const finished = (number: number) => ({ kind: Kind.finished, number })
     assert.deepStrictEqual(
@@ -410,7 +410,7 @@ describe("ReplicaStore", () => {
   })
 
   it("rejects data that belongs to another collection", () => {
-    const found = makePieces(3, 0, true)
+    const found = makeFiles(3, 0, true)
     const other = restored(collectionId("other"), found, true)
     assert.strictEqual(other.contents.entries.size, 0)
     assert.strictEqual(other.losses.length, 1)

@@ -208,7 +208,7 @@ describe("damaged files", () => {
             assert.strictEqual(recovered.count, 4)
             assert.isTrue(fs.existsSync(`${file}.damaged`))
           } else {
-            assert.strictEqual(exit.success.losses[0]?.piece, name)
+            assert.strictEqual(exit.success.losses[0]?.location, name)
             assert.isTrue(exit.success.isConsistent)
             assert.deepStrictEqual(
               Array.from(exit.success.entries, ([key]) => new TextDecoder().decode(key)),
