@@ -67,7 +67,7 @@ interface Given {
   /** Whether the discovery lists ready nodes. */
   readonly isListed?: boolean
   readonly needsCluster?: boolean
-  readonly isRestored?: boolean
+  readonly hasReadyMark?: boolean
 }
 
 /** The node has started at this time of the monotonic clock, in milliseconds. */
@@ -83,7 +83,7 @@ const presentOf = (given: Given) => timeOf(given, given.at ?? Number(Object.keys
 const evidenceOf = (given: Given): Evidence => {
   let evidence = beforeFirstRound(timeOf(given, 0))
   for (const [second, results] of Object.entries(given.rounds)) {
-    const facts = { isRestored: given.isRestored === true, hasMembers: "members" in given }
+    const facts = { hasReadyMark: given.hasReadyMark === true, hasMembers: "members" in given }
     const lookups = results.filter((result) => "name" in result).map((lookup) => interpretLookup(lookup, facts))
     const answers = results.filter((result): result is Answer => !("name" in result))
     const round = toRound(lookups, answers, noListing, "self")
@@ -157,19 +157,19 @@ describe("a starting node", () => {
     ["nor with other starting nodes", { rounds: { 99: [starting] }, members: met, needsCluster: true }, "KeepAsking"],
     ["joins the existing cluster", { rounds: { 1: [ready] }, members: ["ready"], needsCluster: true }, "Joined"],
     [
-      "does not wait for DNS if it is restored and has a member",
-      { rounds: { 1: [dnsFails, starting] }, members: met, isRestored: true },
+      "does not wait for DNS if it has the ready mark and a member",
+      { rounds: { 1: [dnsFails, starting] }, members: met, hasReadyMark: true },
       "NewCluster"
     ],
-    ["waits for DNS if it is restored and alone", { rounds: { 99: [dnsFails] }, isRestored: true }, "KeepAsking"],
+    ["waits for DNS if it has the ready mark and is alone", { rounds: { 99: [dnsFails] }, hasReadyMark: true }, "KeepAsking"],
     [
       "waits for DNS if it is new and has a member",
       { rounds: { 99: [dnsFails, starting] }, members: met },
       "KeepAsking"
     ],
     [
-      "waits for its discovery even if it is restored",
-      { rounds: { 99: [discoveryFails, starting] }, members: met, isRestored: true },
+      "waits for its discovery even if it has the ready mark",
+      { rounds: { 99: [discoveryFails, starting] }, members: met, hasReadyMark: true },
       "KeepAsking"
     ],
     // rule 3
