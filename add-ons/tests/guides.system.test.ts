@@ -15,7 +15,7 @@ program.pipe(Effect.scoped, Effect.provide(Main), NodeRuntime.runMain)
 it.live("the first programs of the guides also work together in one process", () => {
   const programs = combinable.map((name) => {
     const program = programsOf(guides.find((file) => file.endsWith(`docs/${name}.md`))!)[0]!
-    // The guides without leases use the plain node, which `LeaseNode` can replace.
+    // The guides without leases use `NodeGossip`, which `LeaseNode` can replace.
     const code = program.code.replace("NodeGossip.layer", "LeaseNode.layer")
     assert.include(code, ending, name)
     save(`${folder}/${name}.ts`, code.replace(ending, "export { App, program }\n"))

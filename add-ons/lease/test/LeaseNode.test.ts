@@ -163,7 +163,7 @@ describe("with other discovery", () => {
       assert.include(yield* refusal(Layer.provideMerge(Job, withLeases(WithoutLeases))), "Set GOSSIP_DATABASE_URL")
     }))
 
-  it.live("a program that uses leases on a plain node is told to use LeaseNode.layer", () =>
+  it.live("a program that uses leases with NodeGossip.layer is told to use LeaseNode.layer", () =>
     Effect.map(refusal(withLeases(NodeGossip.layer())), (message) => assert.include(message, "LeaseNode.layer")))
 
   it("a host that catches this error goes on", async () => {

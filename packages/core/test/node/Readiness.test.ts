@@ -216,12 +216,12 @@ describe("Readiness", () => {
         assert.isTrue(yield* Effect.provide(isReady, other))
       }).pipe(Effect.scoped, VirtualTime.runSync))
 
-    it("a plain node counts as started", () =>
+    it("a node without `Gossip.provideNode` counts as started", () =>
       Effect.gen(function*() {
         assert.isTrue(yield* Effect.provide(isReady, yield* start((node) => Layer.launch(Layer.provide(App, node)))))
       }).pipe(Effect.scoped, VirtualTime.runSync))
 
-    it("a node that a fiber builds after the start is a plain node", () =>
+    it("a node that a fiber builds after the start counts as a node without `Gossip.provideNode`", () =>
       Effect.gen(function*() {
         const later = yield* start((node) => {
           const Later = Layer.effectDiscard(Effect.forkScoped(Effect.delay(Layer.launch(node), "1 second")))

@@ -12,8 +12,8 @@ export const states = {
   /** The member is leaving, or has closed the collection. */
   Leaving: { copy: "Absent", isLeaving: true },
   /** The member runs without `Gossip.provideNode`. */
-  Plain: { copy: "Absent", isLeaving: false, isPlain: true },
-  PlainSyncing: { copy: "Syncing", isLeaving: false, isPlain: true },
+  UnwrappedAbsent: { copy: "Absent", isLeaving: false, mayBeReadyEarly: true },
+  UnwrappedSyncing: { copy: "Syncing", isLeaving: false, mayBeReadyEarly: true },
   /** The member has been ready. */
   ReadyAbsent: { copy: "Absent", isLeaving: false, hasBeenReady: true },
   ReadyLeaving: { copy: "Absent", isLeaving: true, hasBeenReady: true },
