@@ -29,7 +29,7 @@ const maxAsked = 256
 /** Maximum number of ranges waiting to be compared. A session with a well-behaved peer stays far below this limit. */
 const maxUnknown = 65_536
 
-/** Maximum number of items listed per range by the `full` strategy, which sends all items. */
+/** Maximum number of items listed per range by the method `full`, which sends all items. */
 const maxListed = 128
 
 export class RangeComparison<Key> {

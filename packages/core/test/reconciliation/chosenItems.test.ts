@@ -59,7 +59,7 @@ describe("items that are not evenly distributed", () => {
 
   it.each([0, size])("a replica with %i entries gets all entries of a crowded leaf", (keys) => {
     const [a, b] = [crowded(1, keys), crowded(2, size)]
-    reconcile(a, b, { strategy: "ranges" })
+    reconcile(a, b, { comparison: "ranges" })
     assert.deepStrictEqual(a.content, b.content)
   })
 })

@@ -1,8 +1,8 @@
-/** Tests that every reconciliation strategy must pass. */
+/** Tests that every comparison method must pass. */
 import { assert, describe, it } from "@effect/vitest"
 import { maxEntrySize } from "../../src/reconciliation/entryPacker.ts"
 import { forEachEntry, maxEntries, unpackItems } from "../../src/reconciliation/messages.ts"
-import type { Strategy } from "../../src/reconciliation/reconcilable.ts"
+import type { ComparisonMethod } from "../../src/reconciliation/reconcilable.ts"
 import { generator } from "../support/generator.ts"
 import { reconcile, TestReplica, type Watched } from "./replicas.ts"
 
@@ -64,13 +64,13 @@ const assertEqual = (a: TestReplica, b: TestReplica) => {
   assert.deepStrictEqual(a.index.checksum, b.index.checksum)
 }
 
-/** Registers all tests for a strategy. */
-export const reconciles = (strategy: Strategy): void => {
-  describe(strategy, () => {
+/** Registers all tests for a method. */
+export const reconciles = (comparison: ComparisonMethod): void => {
+  describe(comparison, () => {
     for (const size of [0, 1, 1000]) {
       it(`confirms that two sets of ${size} entries are equal in one round trip and 40 bytes`, () => {
         const { a, b } = replicas(size, 0, 0)
-        const watched = reconcile(a, b, { strategy })
+        const watched = reconcile(a, b, { comparison })
         assert.strictEqual(watched.session.outcome, "Reconciled")
         assert.strictEqual(watched.roundTrips.length, 1)
         assert.isAtMost(watched.metadataBytes, 40)
@@ -99,7 +99,7 @@ export const reconciles = (strategy: Strategy): void => {
     ) {
       it(`sends only the missing entries: ${common} common entries, ${onlyA} and ${onlyB} others`, () => {
         const { a, b, keys } = replicas(common, onlyA, onlyB)
-        const watched = reconcile(a, b, { strategy })
+        const watched = reconcile(a, b, { comparison })
         assert.strictEqual(watched.session.outcome, "Reconciled")
         const { pulled, pushed } = sent(watched)
         assert.deepStrictEqual(pushed.toSorted(), keys.a.toSorted())
@@ -115,7 +115,7 @@ export const reconciles = (strategy: Strategy): void => {
 
     it("sends many entries with little overhead, and at most maxEntries per message", () => {
       const { a, b } = replicas(0, 0, 30_000, { value: "v".repeat(50) })
-      const { metadataBytes, roundTrips, valueBytes } = reconcile(a, b, { strategy })
+      const { metadataBytes, roundTrips, valueBytes } = reconcile(a, b, { comparison })
       assertEqual(a, b)
       for (const roundTrip of roundTrips) assert.isAtMost(sent({ roundTrips: [roundTrip] }).pulled.length, maxEntries)
       assert.isAtMost(roundTrips.length, 60)
@@ -124,18 +124,18 @@ export const reconciles = (strategy: Strategy): void => {
 
     it("the first request and its response each fit into a datagram", () => {
       const { a, b } = replicas(0, 2000, 1000)
-      const [roundTrip] = reconcile(a, b, { strategy }).roundTrips
+      const [roundTrip] = reconcile(a, b, { comparison }).roundTrips
       assert.isAtMost(roundTrip!.requestBytes, 40)
       // leave space for the header of a frame
       assert.isAtMost(roundTrip!.responseBytes, 1390)
     })
 
     it("reconciles sets of any size", () => {
-      const random = generator(`sizes ${strategy}`)
+      const random = generator(`sizes ${comparison}`)
       for (let run = 0; run < 60; run++) {
         const most = random.pick([3, 20, 200])
         const { a, b, keys } = replicas(random.int(most), random.int(most), random.int(most))
-        const watched = reconcile(a, b, { strategy })
+        const watched = reconcile(a, b, { comparison })
         const { pulled, pushed } = sent(watched)
         assert.deepStrictEqual([pushed.toSorted(), pulled.toSorted()], [keys.a.toSorted(), keys.b.toSorted()])
         assertEqual(a, b)
@@ -143,7 +143,7 @@ export const reconciles = (strategy: Strategy): void => {
     })
 
     it("both nodes get the later version of each key, and earlier versions are not sent", () => {
-      const random = generator(`versions ${strategy}`)
+      const random = generator(`versions ${comparison}`)
       const { a, b } = replicas(400, 20, 20)
       const [newerHere, newerThere]: [Array<string>, Array<string>] = [[], []]
       for (let i = 0; i < 120; i++) {
@@ -152,7 +152,7 @@ export const reconciles = (strategy: Strategy): void => {
         replica.set(key, 2, "later")
         keys.push(key)
       }
-      const watched = reconcile(a, b, { strategy })
+      const watched = reconcile(a, b, { comparison })
       assertEqual(a, b)
       assert.strictEqual(a.content.filter((entry) => entry.endsWith("later")).length, 120)
       const { pulled, pushed } = sent(watched)
@@ -169,7 +169,7 @@ export const reconciles = (strategy: Strategy): void => {
       for (const mode of ["push", "pull"] as const) {
         const { a, b, keys } = replicas(300, 40, 50)
         const before = [a.content, b.content]
-        const watched = reconcile(a, b, { strategy, mode })
+        const watched = reconcile(a, b, { comparison, mode })
         assert.strictEqual(watched.session.outcome, "Reconciled")
         const { pulled, pushed } = sent(watched)
         assert.deepStrictEqual(pushed.toSorted(), mode === "push" ? keys.a.toSorted() : [])
@@ -182,7 +182,7 @@ export const reconciles = (strategy: Strategy): void => {
       const maxBytes = 16_384
       for (const size of [10, 1000, maxEntrySize(maxBytes) - 20]) {
         const { a, b, keys } = replicas(100, 60, 70, { value: "x".repeat(size) })
-        const watched = reconcile(a, b, { strategy, maxBytes })
+        const watched = reconcile(a, b, { comparison, maxBytes })
         for (const { requestBytes, responseBytes } of watched.roundTrips) {
           assert.isAtMost(requestBytes, maxBytes)
           assert.isAtMost(responseBytes, maxBytes)
@@ -196,7 +196,7 @@ export const reconciles = (strategy: Strategy): void => {
     it("sends each entry only once, even if many messages are necessary", () => {
       for (const [onlyA, onlyB] of [[1, 1500], [1500, 1], [0, 700]] as const) {
         const { a, b, keys } = replicas(0, onlyA, onlyB, { value: "x".repeat(300) })
-        const { pulled, pushed } = sent(reconcile(a, b, { strategy, maxBytes: 16_384 }))
+        const { pulled, pushed } = sent(reconcile(a, b, { comparison, maxBytes: 16_384 }))
         assert.deepStrictEqual([pushed.toSorted(), pulled.toSorted()], [keys.a.toSorted(), keys.b.toSorted()])
         assertEqual(a, b)
       }
@@ -206,7 +206,7 @@ export const reconciles = (strategy: Strategy): void => {
       const { a, b } = replicas(50, 5, 5)
       a.set("large", 1, "x".repeat(20_000))
       b.set("larger", 1, "x".repeat(30_000))
-      const { session } = reconcile(a, b, { strategy, maxBytes: 16_384 })
+      const { session } = reconcile(a, b, { comparison, maxBytes: 16_384 })
       assert.strictEqual(session.outcome, "Reconciled")
       assert.deepStrictEqual([session.report.sent, session.report.received], [5, 5])
       a.delete("large")
@@ -217,7 +217,7 @@ export const reconciles = (strategy: Strategy): void => {
     it("works correctly even if many keys have the same hash", () => {
       for (const positionOf of [(key: string) => key.length, () => 7]) {
         const { a, b, keys } = replicas(200, 30, 200, { positionOf })
-        const { pulled, pushed } = sent(reconcile(a, b, { strategy }))
+        const { pulled, pushed } = sent(reconcile(a, b, { comparison }))
         assert.deepStrictEqual([pushed.toSorted(), pulled.toSorted()], [keys.a.toSorted(), keys.b.toSorted()])
         assertEqual(a, b)
       }
@@ -225,7 +225,7 @@ export const reconciles = (strategy: Strategy): void => {
 
     it("transfers all entries that existed when the session started, even if both replicas change during the session", () => {
       for (let run = 0; run < 20; run++) {
-        const random = generator(`meanwhile ${strategy} ${run}`)
+        const random = generator(`meanwhile ${comparison} ${run}`)
         const { a, b } = replicas(300, random.int(100), random.int(100))
         let version = 10
         const write = () => {
@@ -236,10 +236,10 @@ export const reconciles = (strategy: Strategy): void => {
             version++
           }
         }
-        const { session } = reconcile(a, b, { strategy, maxBytes: random.pick([16_384, 4_194_304]) }, write)
+        const { session } = reconcile(a, b, { comparison, maxBytes: random.pick([16_384, 4_194_304]) }, write)
         assert.strictEqual(session.outcome, "Reconciled")
         // the next session only has to transfer writes that arrived during this one
-        const next = reconcile(a, b, { strategy })
+        const next = reconcile(a, b, { comparison })
         assert.strictEqual(next.session.outcome, "Reconciled")
         assert.isAtMost(next.session.report.sent + next.session.report.received, 80)
         assertEqual(a, b)
@@ -254,7 +254,7 @@ export const reconciles = (strategy: Strategy): void => {
         const [kind, number, version, value] = entry.split(" ")
         restarted.set(`${kind} ${number}`, Number(version), value!)
       }
-      const watched = reconcile(a, () => ++requests < 3 ? b : restarted, { strategy })
+      const watched = reconcile(a, () => ++requests < 3 ? b : restarted, { comparison })
       assert.strictEqual(watched.session.outcome, "Reconciled")
       assertEqual(a, requests < 3 ? b : restarted)
       assert.includeMembers([...a.entries.keys()], [...keys.b])
