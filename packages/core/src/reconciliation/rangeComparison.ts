@@ -19,8 +19,8 @@ import { type Mode, packMode } from "./reconcilable.ts"
 
 /** Callbacks for the items that a comparison finds: items that this node lacks, and items that only this node has. */
 export interface Found {
-  readonly lacking: (high: number, low: number) => void
-  readonly surplus: (high: number, low: number) => void
+  readonly remoteOnly: (high: number, low: number) => void
+  readonly localOnly: (high: number, low: number) => void
 }
 
 /** Maximum number of ranges in a request. */
@@ -118,11 +118,11 @@ export class RangeComparison<Key> {
       else if (range._tag === "Postponed" || isOverBudget()) waiting.push(range.path)
       else {
         compare(this.#index, range, {
-          lacking: this.#found.lacking,
-          surplus: (path, theirs) => {
+          remoteOnly: this.#found.remoteOnly,
+          localOnly: (path, theirs) => {
             if (isRefetch) return
             this.#index.forEachIn(path, (high, low) => {
-              if (!theirs.has(keyOf(high, low))) this.#found.surplus(high, low)
+              if (!theirs.has(keyOf(high, low))) this.#found.localOnly(high, low)
             })
           },
           unknown: (path) => waiting.push(path)
