@@ -25,7 +25,7 @@ describe("a session", () => {
     const { session, valueBytes } = reconcile(a, b, { comparison: "ranges", maxBytes: 16_384 }, () => {
       for (let i = 0; i < 120; i += 2) a.set(`b ${i}`, 1, "value")
     })
-    assert.strictEqual(session.report.received, 60)
+    assert.strictEqual(session.stats.received, 60)
     assert.isBelow(valueBytes, 60 * 20)
     assert.deepStrictEqual(a.content, b.content)
   })

@@ -107,8 +107,8 @@ export const reconciles = (comparison: ComparisonMethod): void => {
         const { byOpener, byPeer } = wanted(watched)
         assertNoRepeats(byOpener, "the opener wants an item")
         assertNoRepeats(byPeer, "the peer wants an item")
-        assert.strictEqual(watched.session.report.sent, onlyA)
-        assert.strictEqual(watched.session.report.received, onlyB)
+        assert.strictEqual(watched.session.stats.sent, onlyA)
+        assert.strictEqual(watched.session.stats.received, onlyB)
         assertEqual(a, b)
       })
     }
@@ -208,7 +208,7 @@ export const reconciles = (comparison: ComparisonMethod): void => {
       b.set("larger", 1, "x".repeat(30_000))
       const { session } = reconcile(a, b, { comparison, maxBytes: 16_384 })
       assert.strictEqual(session.outcome, "Reconciled")
-      assert.deepStrictEqual([session.report.sent, session.report.received], [5, 5])
+      assert.deepStrictEqual([session.stats.sent, session.stats.received], [5, 5])
       a.delete("large")
       b.delete("larger")
       assertEqual(a, b)
@@ -241,7 +241,7 @@ export const reconciles = (comparison: ComparisonMethod): void => {
         // the next session only has to transfer writes that arrived during this one
         const next = reconcile(a, b, { comparison })
         assert.strictEqual(next.session.outcome, "Reconciled")
-        assert.isAtMost(next.session.report.sent + next.session.report.received, 80)
+        assert.isAtMost(next.session.stats.sent + next.session.stats.received, 80)
         assertEqual(a, b)
       }
     })
