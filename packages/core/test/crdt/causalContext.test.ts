@@ -24,15 +24,15 @@ describe("contexts", () => {
   )
 
   it.prop("the union contains the dots of both contexts, and is the same object if nothing is new", two, ({ a, b }) => {
-    const united = Context.unite(a, b)
+    const merged = Context.union(a, b)
     assert.deepStrictEqual(
-      dotsOf(united),
+      dotsOf(merged),
       universe.filter((dot) => Context.contains(a, dot) || Context.contains(b, dot))
     )
-    assert.isTrue(Context.isEqual(united, Context.unite(b, a)))
-    assert.strictEqual(Context.unite(united, a), united)
-    assert.strictEqual(Context.unite(united, b), united)
-    assert.strictEqual(united === a, Context.isEqual(united, a))
+    assert.isTrue(Context.isEqual(merged, Context.union(b, a)))
+    assert.strictEqual(Context.union(merged, a), merged)
+    assert.strictEqual(Context.union(merged, b), merged)
+    assert.strictEqual(merged === a, Context.isEqual(merged, a))
   }, many)
 
   it.prop("the difference contains the dots that only the first context has", two, ({ a, b }) => {
@@ -53,10 +53,10 @@ describe("contexts", () => {
     "ranges of sequence numbers are sorted and never adjacent, and retired incarnations have none",
     two,
     ({ a, b }) => {
-      const united = Context.unite(a, b)
-      for (const runs of united.nodes.values()) {
+      const merged = Context.union(a, b)
+      for (const runs of merged.nodes.values()) {
         for (const [incarnation, bounds] of runs) {
-          assert.isFalse(Context.isRetired(united, incarnation))
+          assert.isFalse(Context.isRetired(merged, incarnation))
           assert.isAbove(bounds.length, 0)
           bounds.forEach((bound, i) => {
             if (i % 2 === 1) assert.isAtLeast(bound, bounds[i - 1]!)
@@ -83,14 +83,14 @@ describe("contexts", () => {
     const random = generator("runs")
     const numbers = Array.from({ length: 500 }, (_, i) => i + 1).sort(() => random.nextDoubleUnsafe() - 0.5)
     let one = Context.empty
-    for (const counter of numbers) one = Context.unite(one, Context.of([{ node: "a", incarnation: 1, counter }]))
+    for (const counter of numbers) one = Context.union(one, Context.of([{ node: "a", incarnation: 1, counter }]))
     assert.deepStrictEqual(one.nodes.get("a")!.get(1), [1, 500])
   })
 
   it("writes can have sequence numbers up to 2^53 - 1", () => {
     const last = { node: "a", incarnation: 1, counter: Context.maxCounter }
     const before = { ...last, counter: Context.maxCounter - 1 }
-    const made = Context.unite(Context.of([last]), Context.of([before]))
+    const made = Context.union(Context.of([last]), Context.of([before]))
     assert.deepStrictEqual(made.nodes.get("a")!.get(1), [Context.maxCounter - 1, Context.maxCounter])
     assert.isTrue(Context.contains(made, last))
     assert.isFalse(Context.contains(made, { ...last, counter: Context.maxCounter - 2 }))

@@ -23,7 +23,7 @@ export const context: Arbitrary.Arbitrary<Context.Context> = Arbitrary.map(
   }),
   ({ bound, dots }) => {
     const context = Context.of(dots.map((index) => universe[index]!))
-    return Context.unite(context, Context.retirement(context, bound) ?? Context.empty)
+    return Context.union(context, Context.retirement(context, bound) ?? Context.empty)
   }
 )
 

@@ -36,7 +36,7 @@ describe("joins", () => {
           assert.strictEqual(level(joined, key, dot), Math.max(level(a, key, dot), level(b, key, dot)))
         }
       }
-      assert.isTrue(Context.isEqual(joined.context, Context.unite(a.context, b.context)))
+      assert.isTrue(Context.isEqual(joined.context, Context.union(a.context, b.context)))
     },
     many
   )
