@@ -10,12 +10,12 @@ import type { DotFun, Payload } from "./dotStore.ts"
 import type { StoredValue, Values } from "./values.ts"
 
 export const payload = <A>(values: Values<A>): Payload<StoredValue<A>> => ({
-  join: (a, b) => b.text > a.text ? b : a,
-  isEqual: (a, b) => a.text === b.text,
-  write: (writer, { text }) => writer.string(text),
+  join: (a, b) => b.encoded > a.encoded ? b : a,
+  isEqual: (a, b) => a.encoded === b.encoded,
+  write: (writer, { encoded }) => writer.string(encoded),
   read: (reader) => {
-    const text = reader.string()
-    return { text, value: reader.value(() => values.read(text)) }
+    const encoded = reader.string()
+    return { encoded, value: reader.value(() => values.read(encoded)) }
   },
   value: ({ value }) => value
 })

@@ -39,7 +39,7 @@ export const numbers: DotStore<DotFun<number>> = dotFun<number>({
 })
 
 /** A map whose values are dot stores of numbers. */
-export const maps: DotStore<DotMap<string, DotFun<number>>> = dotMap({ read: (text) => text }, numbers)
+export const maps: DotStore<DotMap<string, DotFun<number>>> = dotMap({ read: (encoded) => encoded }, numbers)
 
 const picks = Arbitrary.array(number(0, 29), { minLength: universe.length, maxLength: universe.length })
 

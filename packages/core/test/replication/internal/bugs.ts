@@ -44,9 +44,9 @@ export const bugs: ReadonlyArray<Bug> = [
       "collect",
       (collect) =>
         function(this: TombstoneCollector, occasion, limit) {
-          const forgetSettled = method(RememberedDeletes.prototype, "add", (add) => (id, tombstone) => {
+          const forgetSettled = method(RememberedDeletes.prototype, "add", (add) => (encodedKey, tombstone) => {
             const isSettled = tombstone instanceof StoredEntry && this.isSettled(tombstone)
-            if (!isSettled) add.call(this.remembered, id, tombstone)
+            if (!isSettled) add.call(this.remembered, encodedKey, tombstone)
           })
           return during(forgetSettled, () => collect.call(this, occasion, limit))
         }

@@ -1,6 +1,7 @@
 /** Writes and entries of one key, for the tests of decisions that need no cluster. */
+import { toText } from "../../../src/internal/encoding/bytes.ts"
 import type { VersionedValue } from "../../../src/replication/internal/collection/encoding.ts"
-import { idOf, StoredEntry } from "../../../src/replication/internal/collection/entries.ts"
+import { StoredEntry } from "../../../src/replication/internal/collection/entries.ts"
 import { type ReplicaId, replicaId } from "../../../src/replication/internal/versions/versionVector.ts"
 
 export const key = "key"
@@ -25,4 +26,4 @@ export const expiring = (write: VersionedValue, timeToLive = 1000): VersionedVal
 
 /** Returns the entry of a node that has stored a write. */
 export const stored = ({ value, ...fields }: VersionedValue): StoredEntry =>
-  Object.assign(new StoredEntry(key), fields, { text: value && idOf(value), size: key.length + (value?.length ?? 0) })
+  Object.assign(new StoredEntry(key), fields, { encodedValue: value && toText(value), size: key.length + (value?.length ?? 0) })

@@ -7,7 +7,7 @@ import type { VersionedValue } from "../collection/encoding.ts"
 import type { CollectionLimits } from "../model.ts"
 
 export interface Dropped {
-  readonly id: string
+  readonly encodedKey: string
   readonly key: Uint8Array
   /** The dropped entry, which always has a value. */
   readonly entry: VersionedValue
@@ -30,8 +30,8 @@ export class DroppedEntries {
     this.#limits = limits
   }
 
-  get(id: string): Dropped | undefined {
-    return this.#entries.get(id)
+  get(encodedKey: string): Dropped | undefined {
+    return this.#entries.get(encodedKey)
   }
 
   all(): IterableIterator<Dropped> {
@@ -40,22 +40,22 @@ export class DroppedEntries {
 
   /** Adds an entry. Returns the entries that it has replaced. */
   add(dropped: Dropped): ReadonlyArray<Dropped> {
-    this.remove(dropped.id)
-    this.#entries.set(dropped.id, dropped)
+    this.remove(dropped.encodedKey)
+    this.#entries.set(dropped.encodedKey, dropped)
     this.#bytes += sizeOf(dropped)
     const removed: Array<Dropped> = []
     for (const oldest of this.#entries.values()) {
       if (this.#entries.size <= this.#limits.maxKeys && this.#bytes <= this.#limits.maxBytes) break
-      this.remove(oldest.id)
+      this.remove(oldest.encodedKey)
       removed.push(oldest)
     }
     return removed
   }
 
-  remove(id: string): void {
-    const dropped = this.#entries.get(id)
+  remove(encodedKey: string): void {
+    const dropped = this.#entries.get(encodedKey)
     if (dropped === undefined) return
-    this.#entries.delete(id)
+    this.#entries.delete(encodedKey)
     this.#bytes -= sizeOf(dropped)
   }
 
@@ -64,7 +64,7 @@ export class DroppedEntries {
     const expired: Array<Dropped> = []
     for (const dropped of this.#entries.values()) {
       if (!isAfter(oldest, dropped.at) && (dropped.entry.lifetime?.expiresAt ?? Infinity) > now) continue
-      this.remove(dropped.id)
+      this.remove(dropped.encodedKey)
       expired.push(dropped)
     }
     return expired

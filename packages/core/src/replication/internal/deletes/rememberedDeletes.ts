@@ -13,13 +13,13 @@ import type { Dot, ReplicaId } from "../versions/versionVector.ts"
 /** Maximum number of remembered deletes. At this limit, a new delete replaces the oldest one. */
 export const maxRemembered = 65_536
 
-/** A tombstone with the id of its key. */
+/** A tombstone with its key. */
 export interface RememberedDelete extends VersionedValue {
-  readonly id: string
+  readonly encodedKey: string
 }
 
-const deleteOf = (id: string, { counter, millis }: Dot, replica: ReplicaId): RememberedDelete => ({
-  id,
+const deleteOf = (encodedKey: string, { counter, millis }: Dot, replica: ReplicaId): RememberedDelete => ({
+  encodedKey,
   millis,
   counter,
   replica,
@@ -28,7 +28,7 @@ const deleteOf = (id: string, { counter, millis }: Dot, replica: ReplicaId): Rem
 
 export class RememberedDeletes {
   readonly #persistence: Persistence | undefined
-  readonly #deletes = new RecentMap<string, RememberedDelete>(maxRemembered, ({ id }) => this.#note(id))
+  readonly #deletes = new RecentMap<string, RememberedDelete>(maxRemembered, ({ encodedKey }) => this.#note(encodedKey))
   /**
    * The deletes that were read from the store so far. To save memory, all deletes of one replica share one id object
    * from `#replicas`.
@@ -40,8 +40,8 @@ export class RememberedDeletes {
     this.#persistence = persistence
   }
 
-  get(id: string): RememberedDelete | undefined {
-    return this.#deletes.get(id)
+  get(encodedKey: string): RememberedDelete | undefined {
+    return this.#deletes.get(encodedKey)
   }
 
   all(): IterableIterator<RememberedDelete> {
@@ -49,16 +49,16 @@ export class RememberedDeletes {
   }
 
   /** Remembers that all writes to a key are deleted, up to and including `version`. */
-  add(id: string, version: Dot): void {
-    this.#deletes.set(id, deleteOf(id, version, version.replica))
-    this.#note(id)
+  add(encodedKey: string, version: Dot): void {
+    this.#deletes.set(encodedKey, deleteOf(encodedKey, version, version.replica))
+    this.#note(encodedKey)
   }
 
   /** Adds a delete from the store. It takes effect in {@link RememberedDeletes.finishRestore}. */
-  restore(id: string, version: Dot): void {
+  restore(encodedKey: string, version: Dot): void {
     const replica = this.#replicas.get(version.replica.key) ?? version.replica
     this.#replicas.set(replica.key, replica)
-    this.#restored.push(deleteOf(id, version, replica))
+    this.#restored.push(deleteOf(encodedKey, version, replica))
   }
 
   /**
@@ -66,11 +66,11 @@ export class RememberedDeletes {
    * its records in any order, and a store that was merged with another one can exceed the limit.
    */
   finishRestore(): void {
-    for (const restored of this.#restored.splice(0).sort(compareTimes)) this.#deletes.set(restored.id, restored)
+    for (const restored of this.#restored.splice(0).sort(compareTimes)) this.#deletes.set(restored.encodedKey, restored)
     this.#replicas.clear()
   }
 
-  #note(id: string): void {
-    this.#persistence?.note(id, fromText(id))
+  #note(encodedKey: string): void {
+    this.#persistence?.note(encodedKey, fromText(encodedKey))
   }
 }

@@ -75,10 +75,10 @@ export class Contents {
 
   apply({ isConsistent = true, meta, puts, removes }: StoredBatch): void {
     for (const [key, record] of puts) {
-      const text = toText(key)
-      this.#remove(text)
-      this.entries.set(text, record)
-      this.bytes += text.length + record.length + overhead
+      const encodedKey = toText(key)
+      this.#remove(encodedKey)
+      this.entries.set(encodedKey, record)
+      this.bytes += encodedKey.length + record.length + overhead
     }
     for (const key of removes) this.#remove(toText(key))
     if (meta === undefined) return
@@ -109,15 +109,15 @@ export class Contents {
     let puts: Array<readonly [Uint8Array, Uint8Array]> = []
     let meta = this.meta
     let bytes = 0
-    for (const [text, record] of this.entries) {
-      if (bytes > 0 && bytes + text.length + record.length > size) {
+    for (const [encodedKey, record] of this.entries) {
+      if (bytes > 0 && bytes + encodedKey.length + record.length > size) {
         yield { puts, removes: [], meta, isConsistent }
         puts = []
         meta = undefined
         bytes = 0
       }
-      puts.push([fromText(text), record])
-      bytes += text.length + record.length + overhead
+      puts.push([fromText(encodedKey), record])
+      bytes += encodedKey.length + record.length + overhead
     }
     yield { puts, removes: [], meta, isConsistent }
   }

@@ -29,8 +29,8 @@ const holding = <A>(record: A | undefined) => ({
 
 const containersOf = ({ dropped, held, remembered }: Given): Containers => ({
   entries: holding(held && stored(held)),
-  dropped: holding(dropped && { id: key, key: new Uint8Array(), entry: dropped, at: dropped }),
-  remembered: holding(remembered && { ...remembered, id: key })
+  dropped: holding(dropped && { encodedKey: key, key: new Uint8Array(), entry: dropped, at: dropped }),
+  remembered: holding(remembered && { ...remembered, encodedKey: key })
 })
 
 const isDeleted = (write: VersionedValue, given: Given) => {
