@@ -34,8 +34,8 @@ describe("version vectors", () => {
   it("a version vector contains the writes of all vectors that were merged into it", () => {
     for (const [a, b] of triples) {
       const both = joined(a, b)
-      for (const each of [a, b]) assert.isTrue(both.holds(each, at(Infinity)))
-      if (a.holds(b, at(Infinity))) assert.strictEqual(both.hash, a.hash)
+      for (const each of [a, b]) assert.isTrue(both.descendsUpTo(each, at(Infinity)))
+      if (a.descendsUpTo(b, at(Infinity))) assert.strictEqual(both.hash, a.hash)
     }
   })
 
@@ -47,9 +47,9 @@ describe("version vectors", () => {
     const [a, b] = [new VersionVector(), new VersionVector()]
     a.raise(replicaId("a", 1), at(5))
     b.raise(replicaId("a", 1), at(9))
-    assert.isTrue(a.holds(b, at(5)))
-    assert.isFalse(a.holds(b, at(5, 1)))
-    assert.isTrue(a.holds(b, at(0)))
+    assert.isTrue(a.descendsUpTo(b, at(5)))
+    assert.isFalse(a.descendsUpTo(b, at(5, 1)))
+    assert.isTrue(a.descendsUpTo(b, at(0)))
   })
 
   it("a version vector is refused if its bytes are incomplete, or if a name is empty", () => {
