@@ -13,7 +13,7 @@ import { toCodec } from "../../src/internal/encoding/cborSchema.ts"
 import * as GossipMetrics from "../../src/internal/reporting/metrics.ts"
 import { LocalNode } from "../../src/node/LocalNode.ts"
 import type { Entry, Write } from "../../src/replication/internal/model.ts"
-import type { Replica } from "../../src/replication/internal/replica.ts"
+import type { CollectionManager } from "../../src/replication/internal/collectionManager.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
 import { Replication } from "../../src/replication/Replication.ts"
 import { reasonTagOf } from "../support/failures.ts"
@@ -108,7 +108,7 @@ describe("ReplicatedMap", () => {
         const expected: Array<unknown> = []
         const warnings: Array<string> = []
         const arriving = [bytes("newer"), Uint8Array.of(255)]
-        const replica: Replica = {
+        const manager: CollectionManager = {
           open: () =>
             Effect.succeed({
               gate: { guards: () => ({ read: identity, update: identity, stream: identity }) },
@@ -127,7 +127,7 @@ describe("ReplicatedMap", () => {
         {}
         const texts = Context.get(
           yield* Layer.build(Layer.provide(Texts.layer, [
-            Layer.succeed(Replication, { replica } as never),
+            Layer.succeed(Replication, { manager } as never),
             Layer.succeed(LocalNode, node as never)
           ])),
           Texts

@@ -7,7 +7,7 @@ import type { Membership } from "../../membership/Membership.ts"
 import type { LocalNode } from "../../node/LocalNode.ts"
 import type { Readiness } from "../../node/Readiness.ts"
 import { Replication } from "../Replication.ts"
-import * as Replica from "./replica.ts"
+import * as CollectionManager from "./collectionManager.ts"
 import type { Settings } from "./settings.ts"
 
 /**
@@ -16,4 +16,4 @@ import type { Settings } from "./settings.ts"
 export const layer = (
   settings: Settings
 ): Layer.Layer<Replication, never, LocalNode | Membership | Broadcast | Lifecycle | Readiness> =>
-  Layer.effect(Replication, Effect.all({ replica: Replica.make(settings) }))
+  Layer.effect(Replication, Effect.all({ manager: CollectionManager.make(settings) }))

@@ -1,5 +1,5 @@
 /**
- * The replicated collections of a node, with keys and values as bytes. `ReplicatedMap` and `ReplicatedCrdt` add types
+ * Manages the replicated collections of a node, with keys and values as bytes. `ReplicatedMap` and `ReplicatedCrdt` add types
  * to these collections.
  *
  * This module connects the replication state machine (`machine.ts`) to the stores and to broadcast. The machine works
@@ -37,10 +37,10 @@ import { keepReadyMark } from "./store/readyMark.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * The replicated collections of a node. The collections survive a restart of the protocol. This service sends nothing
+ * Manages the replicated collections of a node. The collections survive a restart of the protocol. This service sends nothing
  * while no collection is open.
  */
-export interface Replica {
+export interface CollectionManager {
   /**
    * Opens a collection until the scope closes. The name must be 1 to 120 bytes long and contain no white space. Fails
    * with `CollectionTaken`, `InvalidOption`, `StoreDamaged`, `StoreInUse`, `StoreFailed` or
@@ -54,13 +54,13 @@ export interface Replica {
 // -----------------------------------------------------------------------------
 
 /**
- * Runs the replicas of a node until the scope closes.
+ * Runs the collection manager of a node until the scope closes.
  *
  * @category constructors
  * @since 0.1.0
  */
 export const make: (settings: Settings) => Effect.Effect<
-  Replica,
+  CollectionManager,
   never,
   LocalNode | Membership | Broadcast | Lifecycle | Readiness | Scope.Scope
 > = Effect.fnUntraced(function*(settings) {
@@ -128,7 +128,7 @@ export const make: (settings: Settings) => Effect.Effect<
     storeMembers,
     localCopies
   }
-  return { open: (name, options) => open(parts, name, options) } satisfies Replica
+  return { open: (name, options) => open(parts, name, options) } satisfies CollectionManager
 })
 
 /**
