@@ -38,17 +38,17 @@ export const bugs: ReadonlyArray<Bug> = [
   },
   {
     // This was a real bug: see "Evidence" in `docs/decisions/0002-tombstones-by-age.md`.
-    name: "a node forgets a settled delete, although it may never have received the deleted write",
+    name: "a node forgets a covered delete, although it may never have received the deleted write",
     plant: method(
       TombstoneCollector.prototype,
       "collect",
       (collect) =>
         function(this: TombstoneCollector, occasion, limit) {
-          const forgetSettled = method(RememberedDeletes.prototype, "add", (add) => (encodedKey, tombstone) => {
-            const isSettled = tombstone instanceof StoredEntry && this.isSettled(tombstone)
-            if (!isSettled) add.call(this.remembered, encodedKey, tombstone)
+          const forgetCovered = method(RememberedDeletes.prototype, "add", (add) => (encodedKey, tombstone) => {
+            const isCovered = tombstone instanceof StoredEntry && this.isCovered(tombstone)
+            if (!isCovered) add.call(this.remembered, encodedKey, tombstone)
           })
-          return during(forgetSettled, () => collect.call(this, occasion, limit))
+          return during(forgetCovered, () => collect.call(this, occasion, limit))
         }
     ),
     finds: /knew of a later delete/

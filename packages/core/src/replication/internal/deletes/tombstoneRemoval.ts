@@ -25,7 +25,7 @@ export interface Sweep extends SweepTimes {
 /** The reason why the node wants to remove a tombstone. */
 export type Occasion =
   | Sweep
-  /** The map needs room. It is the last resort if the map has no settled tombstone. */
+  /** The map needs room. It is the last resort if the map has no covered tombstone. */
   | { readonly _tag: "Full"; readonly isLastResort: boolean }
   /** A peer has sent a tombstone with the same version, and without a time to live. */
   | { readonly _tag: "Reported" }
@@ -33,17 +33,17 @@ export type Occasion =
 /**
  * Returns whether a tombstone may go. The first rule that applies decides.
  *
- * @param isSettled whether the version vector covers both the tombstone and the write that it has replaced
+ * @param isCovered whether the version vector covers both the tombstone and the write that it has replaced
  */
-export const mayRemove = (tombstone: Tombstone, isSettled: boolean, occasion: Occasion): boolean => {
+export const mayRemove = (tombstone: Tombstone, isCovered: boolean, occasion: Occasion): boolean => {
   const { lifetime, millis } = tombstone
 
   // 1. A full map does not wait, because it would have to refuse writes meanwhile.
-  if (occasion._tag === "Full") return isSettled || occasion.isLastResort
+  if (occasion._tag === "Full") return isCovered || occasion.isLastResort
 
   // 2. The peer has already removed the expired write, so waiting protects nothing. But if the tombstone stands for a
   // delete, the peer has only sent the same delete again.
-  if (occasion._tag === "Reported") return lifetime !== undefined && isSettled
+  if (occasion._tag === "Reported") return lifetime !== undefined && isCovered
 
   // 3. A young tombstone stays, so that it can reach all members.
   if (millis >= occasion.cutoff) return false
@@ -51,6 +51,6 @@ export const mayRemove = (tombstone: Tombstone, isSettled: boolean, occasion: Oc
   // 4. The tombstone of an expired write stays until that write has expired at all nodes.
   if (lifetime !== undefined && mayLiveAtPeers(lifetime, millis, occasion)) return false
 
-  // 5. An unsettled tombstone stays for the maximum offline time, because the vector would not recognize the deleted write.
-  return isSettled || isAfter(occasion.oldest, tombstone)
+  // 5. An uncovered tombstone stays for the maximum offline time, because the vector would not recognize the deleted write.
+  return isCovered || isAfter(occasion.oldest, tombstone)
 }

@@ -13,8 +13,8 @@ const shadowing: Lifetime = { ...expiring, shadowsPermanent: true }
 
 const reported: Removal = { _tag: "Reported" }
 const noLongerRestorable: Removal = { _tag: "NoLongerRestorable" }
-const settled: Removal = { _tag: "Collected", isSettled: true }
-const unsettled: Removal = { _tag: "Collected", isSettled: false }
+const covered: Removal = { _tag: "Collected", isCovered: true }
+const uncovered: Removal = { _tag: "Collected", isCovered: false }
 const skipped: Removal = { _tag: "Skipped" }
 
 describe("a node that removes an entry", () => {
@@ -23,12 +23,12 @@ describe("a node that removes an entry", () => {
     ["keeps a reported value with a time to live too", reported, expiring, "Entry"],
     ["remembers the delete when a dropped entry goes", noLongerRestorable, permanent, "Version"],
     ["remembers the delete when a dropped entry with a time to live goes", noLongerRestorable, expiring, "Version"],
-    ["remembers a settled delete, because it may never have had the deleted write", settled, permanent, "Version"],
-    ["remembers an unsettled delete", unsettled, permanent, "Version"],
+    ["remembers a covered delete, because it may never have had the deleted write", covered, permanent, "Version"],
+    ["remembers an uncovered delete", uncovered, permanent, "Version"],
     ["remembers a delete that has arrived too late to be stored", skipped, permanent, "Version"],
-    ["remembers an expired write that has replaced something permanent", settled, shadowing, "Version"],
-    ["remembers an expired write that its version vector would not recognize", unsettled, expiring, "Version"],
-    ["forgets any other expired write, so that it does not push out real deletes", settled, expiring, "Nothing"],
+    ["remembers an expired write that has replaced something permanent", covered, shadowing, "Version"],
+    ["remembers an expired write that its version vector would not recognize", uncovered, expiring, "Version"],
+    ["forgets any other expired write, so that it does not push out real deletes", covered, expiring, "Nothing"],
     ["forgets an expired write that has arrived too late to be stored", skipped, expiring, "Nothing"]
   ])("%s", (_, removal, lifetime, expected) => {
     assert.strictEqual(chooseRemains(removal, lifetime), expected)

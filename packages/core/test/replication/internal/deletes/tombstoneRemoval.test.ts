@@ -31,7 +31,7 @@ const expired = (given?: Partial<Lifetime>): Tombstone => ({
 
 const loaded = (given?: Partial<Lifetime>) => expired({ mayLiveUntil: 0, ...given })
 
-type Case = readonly [title: string, tombstone: Tombstone, occasion: Occasion, goes: "always" | "if settled" | "never"]
+type Case = readonly [title: string, tombstone: Tombstone, occasion: Occasion, goes: "always" | "if covered" | "never"]
 
 const check = (cases: ReadonlyArray<Case>) =>
   it.each(cases)("%s", (_, tombstone, occasion, goes) => {
@@ -42,15 +42,15 @@ const check = (cases: ReadonlyArray<Case>) =>
 describe("a full map", () => {
   const full: Occasion = { _tag: "Full", isLastResort: false }
   check([
-    ["removes a young tombstone", deleted(1050), full, "if settled"],
-    ["does not wait for a write from the store", loaded({ mayLiveUntil: 350 }), full, "if settled"],
+    ["removes a young tombstone", deleted(1050), full, "if covered"],
+    ["does not wait for a write from the store", loaded({ mayLiveUntil: 350 }), full, "if covered"],
     ["removes any tombstone as a last resort", deleted(1050), { ...full, isLastResort: true }, "always"]
   ])
 })
 
 describe("the report of a peer", () => {
   check([
-    ["ends the wait for an expired write", loaded({ mayLiveUntil: 350 }), { _tag: "Reported" }, "if settled"],
+    ["ends the wait for an expired write", loaded({ mayLiveUntil: 350 }), { _tag: "Reported" }, "if covered"],
     ["leaves a delete", deleted(100), { _tag: "Reported" }, "never"]
   ])
 })
@@ -58,12 +58,12 @@ describe("the report of a peer", () => {
 describe("a sweep", () => {
   check([
     ["keeps a young delete", deleted(1000), sweep(), "never"],
-    ["removes an old delete", deleted(999), sweep(), "if settled"],
-    ["keeps an unsettled delete for the maximum offline time", deleted(200), sweep(), "if settled"],
+    ["removes an old delete", deleted(999), sweep(), "if covered"],
+    ["keeps an uncovered delete for the maximum offline time", deleted(200), sweep(), "if covered"],
     ["removes any delete after the maximum offline time", deleted(199), sweep(), "always"],
     ["keeps a write that is alive by the cluster time", expired({ timeToLive: 560 }), sweep(), "never"],
-    ["removes a write that has expired by the cluster time", expired({ timeToLive: 559 }), sweep(), "if settled"],
-    ["ignores wall clocks for a write that is not from a store", expired(), sweep({ aheadBy: 99 }), "if settled"]
+    ["removes a write that has expired by the cluster time", expired({ timeToLive: 559 }), sweep(), "if covered"],
+    ["ignores wall clocks for a write that is not from a store", expired(), sweep({ aheadBy: 99 }), "if covered"]
   ])
 })
 
@@ -71,13 +71,13 @@ describe("the tombstone of a write from a store", () => {
   const farAhead = sweep({ aheadBy: 1e12 })
   check([
     ["stays for the time that was left at the last stored write", loaded({ mayLiveUntil: 161 }), sweep(), "never"],
-    ["skips the end of that wait", loaded({ mayLiveUntil: 160 }), sweep(), "if settled"],
+    ["skips the end of that wait", loaded({ mayLiveUntil: 160 }), sweep(), "if covered"],
     ["stays while the write is alive by a member's clock", loaded(), sweep({ aheadBy: 11 }), "never"],
-    ["goes when the write has expired by all clocks", loaded(), sweep({ aheadBy: 10 }), "if settled"],
+    ["goes when the write has expired by all clocks", loaded(), sweep({ aheadBy: 10 }), "if covered"],
     ["stays while a starting node knows no clock", loaded(), sweep({ aheadBy: undefined, isStarting: true }), "never"],
-    ["goes as soon as a starting node knows a clock", loaded(), sweep({ isStarting: true }), "if settled"],
-    ["goes at a node that has remained alone", loaded(), sweep({ aheadBy: undefined }), "if settled"],
+    ["goes as soon as a starting node knows a clock", loaded(), sweep({ isStarting: true }), "if covered"],
+    ["goes at a node that has remained alone", loaded(), sweep({ aheadBy: undefined }), "if covered"],
     ["stays for a full time to live if clocks differ by years", loaded({ timeToLive: 51 }), farAhead, "never"],
-    ["goes after a full time to live if clocks differ by years", loaded({ timeToLive: 50 }), farAhead, "if settled"]
+    ["goes after a full time to live if clocks differ by years", loaded({ timeToLive: 50 }), farAhead, "if covered"]
   ])
 })

@@ -138,7 +138,7 @@ describe("tombstones", () => {
     assertAfterMeeting(cluster, "kept=1")
   })
 
-  it("a deleted key does not return to a full map that has removed its tombstone before it was settled", () => {
+  it("a deleted key does not return to a full map that has removed its tombstone before it was covered", () => {
     const cluster = new Cluster(3, { limits: { maxKeys: 2 } }).open()
     const [writer, node] = [cluster.nodes[0]!, cluster.nodes[1]!]
     cluster.separates = () => true
