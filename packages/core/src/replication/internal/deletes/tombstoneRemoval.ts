@@ -1,5 +1,5 @@
 /**
- * Decides whether a node may remove a tombstone. `tombstoneCollector.ts` carries the decision out, and `remains.ts`
+ * Decides whether a node may remove a tombstone. `tombstoneCollector.ts` carries the decision out, and `recordAfterRemoval.ts`
  * decides what the node remembers afterwards.
  *
  * A node that has removed a tombstone reports the write as deleted, and its peers then drop that write. So the tombstone

@@ -1,10 +1,10 @@
 import { assert, describe, it } from "@effect/vitest"
 import {
-  chooseRemains,
-  type Remains,
+  recordAfterRemoval,
+  type RecordAfterRemoval,
   type Removal,
   replacesPermanent
-} from "../../../../src/replication/internal/deletes/remains.ts"
+} from "../../../../src/replication/internal/deletes/recordAfterRemoval.ts"
 import type { Lifetime } from "../../../../src/replication/internal/expiry/lifetime.ts"
 
 const permanent = undefined
@@ -18,7 +18,7 @@ const uncovered: Removal = { _tag: "Collected", isCovered: false }
 const skipped: Removal = { _tag: "Skipped" }
 
 describe("a node that removes an entry", () => {
-  it.each<[string, Removal, Lifetime | undefined, Remains]>([
+  it.each<[string, Removal, Lifetime | undefined, RecordAfterRemoval]>([
     ["keeps a value that was reported as deleted, so that it can be restored", reported, permanent, "Entry"],
     ["keeps a reported value with a time to live too", reported, expiring, "Entry"],
     ["remembers the delete when a dropped entry goes", noLongerRestorable, permanent, "Version"],
@@ -31,7 +31,7 @@ describe("a node that removes an entry", () => {
     ["forgets any other expired write, so that it does not push out real deletes", covered, expiring, "Nothing"],
     ["forgets an expired write that has arrived too late to be stored", skipped, expiring, "Nothing"]
   ])("%s", (_, removal, lifetime, expected) => {
-    assert.strictEqual(chooseRemains(removal, lifetime), expected)
+    assert.strictEqual(recordAfterRemoval(removal, lifetime), expected)
   })
 })
 

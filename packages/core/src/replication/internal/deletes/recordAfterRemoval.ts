@@ -21,7 +21,7 @@ export type Removal =
   | { readonly _tag: "Skipped" }
 
 /** What the node keeps of a removed entry. */
-export type Remains =
+export type RecordAfterRemoval =
   /** The whole entry, which the application can restore (`droppedEntries.ts`). */
   | "Entry"
   /** The key and the version, so that this write and all earlier ones count as deleted (`rememberedDeletes.ts`). */
@@ -33,7 +33,7 @@ export type Remains =
  *
  * @param lifetime the lifetime of the entry, or `undefined` if it has no time to live
  */
-export const chooseRemains = (removal: Removal, lifetime: Lifetime | undefined): Remains => {
+export const recordAfterRemoval = (removal: Removal, lifetime: Lifetime | undefined): RecordAfterRemoval => {
   // 1. A report can be a mistake, so the application gets a chance to restore the entry.
   if (removal._tag === "Reported") return "Entry"
 
