@@ -28,7 +28,7 @@ describe("observed writes", () => {
     }
   })
 
-  it("when a session with a peer fills a gap, the version vector also covers the rumors that came after the gap", () => {
+  it("when a session with a peer fills a hole, the version vector also covers the rumors that came after the hole", () => {
     const versions = new ObservedWrites(false)
     versions.record(replica, at(5), at(7))
     const peer = new VersionVector()
