@@ -1,7 +1,7 @@
 /** Members and their answers, for the tests of the first sync that need no simulator. */
 import type { Address } from "../../../src/Address.ts"
 import type { Peer } from "../../../src/node/Protocol.ts"
-import type { Report } from "../../../src/replication/firstSync/copies.ts"
+import type { CopyAnswer } from "../../../src/replication/firstSync/copies.ts"
 
 export const peer = (id: string): Peer => ({ id, address: `${id}:7946` as Address })
 
@@ -20,10 +20,10 @@ export const states = {
   /** The member has the same entries as this node. */
   Equal: { copy: "Synced", isLeaving: false, isEqual: true },
   Silent: undefined
-} as const satisfies Record<string, Report["state"]>
+} as const satisfies Record<string, CopyAnswer["state"]>
 
 /** The answer of each member, by its name. */
 export type Answers = Record<string, keyof typeof states>
 
-export const reportsOf = (answers: Answers): Array<Report> =>
+export const answersOf = (answers: Answers): Array<CopyAnswer> =>
   Object.entries(answers).map(([id, answer]) => ({ peer: peer(id), state: states[answer] }))
