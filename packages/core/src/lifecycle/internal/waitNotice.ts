@@ -10,7 +10,7 @@ import type { Handoff } from "../Lifecycle.ts"
 import type { Exchange } from "./delivery.ts"
 
 /** The node logs the wait if it has not heard a member for this many milliseconds. */
-const patience = 2000
+const noticeDelay = 2000
 
 /** Maximum number of members that the line names. */
 const maxNames = 3
@@ -34,7 +34,7 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
     const receiver = receivers.get(handoff)
     if (receiver !== undefined && node.isResponsive(receiver)) return
     const awaited = receiver === undefined ? [...candidates] : [receiver]
-    const unheard = awaited.filter((id) => node.timeSinceContact(id) >= patience)
+    const unheard = awaited.filter((id) => node.timeSinceContact(id) >= noticeDelay)
     // A stop runs several handoffs. Log only once per `leaveTimeout`, so that they do not repeat the line.
     const now = monotonicMillis(clock)
     const isLogged = loggedAt !== undefined && now - loggedAt < leaveTimeout
@@ -58,7 +58,7 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
     watch: (handoff: Handoff, candidates: Effect.Effect<Iterable<string>>): Effect.Effect<never> =>
       candidates.pipe(
         Effect.flatMap((ids) => logIfUnanswered(handoff, ids)),
-        Effect.delay(patience),
+        Effect.delay(noticeDelay),
         Effect.forever
       )
   }
