@@ -84,6 +84,7 @@ export const make: (settings: Settings) => Effect.Effect<
       selector: ({ id, members, random }) => selection.make(id, members, random),
       incarnation: () => runSync(membership.self).incarnation,
       stateOf: localCopies.stateOf,
+      countAnswer: localCopies.countAnswer,
       isInFirstSync: localCopies.isInFirstSync,
       readWallOffset: () => clock.currentTimeMillisUnsafe() - monotonicMillis(clock),
       maxPayloadSize: broadcast.settings.maxPayloadSize,
