@@ -1,6 +1,5 @@
 /**
- * A retirement notice is a marker in a CRDT state. It tells old replicas to stop writing, because they will be retired:
- * the state will stop tracking their writes one by one, to save space.
+ * The retirement notice in a CRDT state. `README.md` defines retirement and its notice.
  * `../replication/internal/collection/retirement.ts` describes the protocol.
  */
 import type { Reader, Writer } from "../internal/encoding/bytes.ts"

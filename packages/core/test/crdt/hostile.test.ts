@@ -116,7 +116,7 @@ describe("decoding a state", () => {
   const x = Schema.encodeSync(set.schema)(set.add(set.empty, { node: "a", incarnation: 7 }, "x"))
   const letter = (letter: string) => ({ text: [0x61, letter.charCodeAt(0)] })
   const digest = [0, 0, 0, 0]
-  // the parts of a state: kind · retired · notice · nodes · name, incarnations · incarnation, runs · gap, length · dots
+  // the parts of a state: kind · retired · notice · nodes · name, incarnations · incarnation, runs · hole, length · dots
   // · replica, number, total
   const good: ReadonlyArray<Part> = [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 2, 5]
 

@@ -1,11 +1,11 @@
 /**
- * Implements `GCounter` and `PNCounter`. The state holds a running total for each replica, stored under the dot (the
- * id) of that replica's last write. A new total replaces the previous one.
+ * Implements `GCounter` and `PNCounter`. The state holds a running total for each replica, stored under the dot
+ * of that replica's last write. A new total replaces the previous one. `../README.md` defines dots and retirement.
  *
  * The first entry of each replica is the exception. It is called the anchor, and stays until the counter is removed.
  * For example, after increments of 5, 1 and 2, a replica has the anchor 5 under dot 1, and the total 8 under dot 3.
  *
- * Anchors are needed for *retirement*, which saves space: it replaces the totals of all replicas that have started
+ * Anchors are needed for a retirement, which saves space: it replaces the totals of all replicas that have started
  * before some time with their sum. The sum is stored under the anchor of the oldest replica. A retirement includes
  * the oldest replica, so two concurrent retirements store their sums under the same dot, and a merge keeps the larger
  * sum. For example, replica A has the total 8, and the younger replica B has 4. One node retires only A, and stores 8

@@ -1,6 +1,6 @@
 /**
  * Implements the parts that `MVRegister` and `LWWRegister` share. The state holds every value that has not been
- * overwritten, stored under the dot (the id) of its write.
+ * overwritten, stored under the dot of its write. `../README.md` defines dots.
  *
  * @pure
  */
