@@ -6,8 +6,7 @@
  * The top levels of the tree are stored in arrays. The leaves on the last stored level hold 1 to 16 items on average.
  * Deeper nodes are calculated from the items of their leaf.
  *
- * An _item_ is a 64-bit hash of an entry. A _range_ consists of the items below one node of the tree, and a `Path`
- * identifies it.
+ * `../README.md` defines items and ranges. The items below one node of the tree form a range, which a `Path` identifies.
  */
 import { type Hashes, nibble, PartKind, partsPerRange, type Path } from "../messages.ts"
 
