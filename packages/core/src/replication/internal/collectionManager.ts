@@ -2,10 +2,9 @@
  * Manages the replicated collections of a node, with keys and values as bytes. `ReplicatedMap` and `ReplicatedCrdt` add types
  * to these collections.
  *
- * This module connects the replication state machine (`machine.ts`) to the stores and to broadcast. The machine works
- * in *steps*: each step handles one message, timer or command. After a defect, the protocol *restarts* with a new
- * machine, and `openCollection.ts` opens the collections again. `collection/collectionHandle.ts` has the states
- * of a collection.
+ * This module connects the replication state machine (`machine.ts`) to the stores and to broadcast. After a restart
+ * of the protocol, `openCollection.ts` opens the collections again. `collection/collectionHandle.ts` has the states of a
+ * collection. `../README.md` defines steps and restarts.
  *
  * @since 0.1.0
  */

@@ -1,8 +1,8 @@
 /**
- * Collects new local writes into batches. Each batch becomes a rumor.
+ * Collects new local writes into write batches, each of which becomes a rumor.
  *
- * If there are only a few writes, they are split into batches that fit into datagrams, which need no connection. If
- * there are many, they share one large batch. This saves work, because handling a rumor costs a node more than merging
+ * If there are only a few writes, they are split into write batches that fit into datagrams, which need no connection. If
+ * there are many, they share one large write batch. This saves work, because handling a rumor costs a node more than merging
  * the writes that fit into one datagram.
  */
 import { type Time, zero } from "../clock/timestamp.ts"

@@ -1,6 +1,5 @@
 /**
- * A batch contains the changes of a commit. A snapshot, which holds all data of a collection, is divided into parts of
- * the same format.
+ * Encodes the batch of a commit, which contains the commit's changes. A snapshot is divided into parts of the same format.
  *
  * ```text
  * kind 1 | [length meta] | count (length key | length record)* | count (length key)*
