@@ -315,7 +315,7 @@ describe("ReplicaStore", () => {
     it.effect.prop(
       `reports each changed, missing or additional byte (${usesEndMarker ? "files" : "keys"})`,
       { damage },
-      ({ damage: { at, commits, flip, file, snapshotAt } }) =>
+      ({ damage: { at, commits, file, flip, snapshotAt } }) =>
         Effect.sync(() => {
           const found = makeFiles(commits, snapshotAt, usesEndMarker)
           const whole = restored(spaceId, found, usesEndMarker)
