@@ -161,7 +161,11 @@ describe("a starting node", () => {
       { rounds: { 1: [dnsFails, starting] }, members: met, hasReadyMark: true },
       "NewCluster"
     ],
-    ["waits for DNS if it has the ready mark and is alone", { rounds: { 99: [dnsFails] }, hasReadyMark: true }, "KeepAsking"],
+    [
+      "waits for DNS if it has the ready mark and is alone",
+      { rounds: { 99: [dnsFails] }, hasReadyMark: true },
+      "KeepAsking"
+    ],
     [
       "waits for DNS if it is new and has a member",
       { rounds: { 99: [dnsFails, starting] }, members: met },

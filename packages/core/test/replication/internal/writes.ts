@@ -26,4 +26,7 @@ export const expiring = (write: VersionedValue, timeToLive = 1000): VersionedVal
 
 /** Returns the entry of a node that has stored a write. */
 export const stored = ({ value, ...fields }: VersionedValue): StoredEntry =>
-  Object.assign(new StoredEntry(key), fields, { encodedValue: value && toText(value), size: key.length + (value?.length ?? 0) })
+  Object.assign(new StoredEntry(key), fields, {
+    encodedValue: value && toText(value),
+    size: key.length + (value?.length ?? 0)
+  })

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import {
-  recordAfterRemoval,
   type RecordAfterRemoval,
+  recordAfterRemoval,
   type Removal,
   replacesPermanent
 } from "../../../../src/replication/internal/deletes/recordAfterRemoval.ts"
