@@ -1,21 +1,21 @@
 /**
  * Implements the parts that `MVRegister` and `LWWRegister` share. The state holds every value that has not been
- * overwritten, stored under the dot (the id) of its write.
+ * overwritten, stored under the dot of its write. `../README.md` defines dots.
  *
  * @pure
  */
 import { of, type Replica } from "../causalContext.ts"
 import { nextDot, type State } from "../state.ts"
 import type { DotFun, Payload } from "./dotStore.ts"
-import type { Held, Values } from "./values.ts"
+import type { StoredValue, Values } from "./values.ts"
 
-export const payload = <A>(values: Values<A>): Payload<Held<A>> => ({
-  join: (a, b) => b.text > a.text ? b : a,
-  isEqual: (a, b) => a.text === b.text,
-  write: (writer, { text }) => writer.string(text),
+export const payload = <A>(values: Values<A>): Payload<StoredValue<A>> => ({
+  join: (a, b) => b.encoded > a.encoded ? b : a,
+  isEqual: (a, b) => a.encoded === b.encoded,
+  write: (writer, { encoded }) => writer.string(encoded),
   read: (reader) => {
-    const text = reader.string()
-    return { text, value: reader.value(() => values.read(text)) }
+    const encoded = reader.string()
+    return { encoded, value: reader.value(() => values.read(encoded)) }
   },
   value: ({ value }) => value
 })

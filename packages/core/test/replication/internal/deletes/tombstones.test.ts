@@ -138,7 +138,7 @@ describe("tombstones", () => {
     assertAfterMeeting(cluster, "kept=1")
   })
 
-  it("a deleted key does not return to a full map that has removed its tombstone before it was settled", () => {
+  it("a deleted key does not return to a full map that has removed its tombstone before it was covered", () => {
     const cluster = new Cluster(3, { limits: { maxKeys: 2 } }).open()
     const [writer, node] = [cluster.nodes[0]!, cluster.nodes[1]!]
     cluster.separates = () => true
@@ -352,8 +352,8 @@ describe("entries that others report as deleted", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every((node) => node.get("a") === "1"), 10_000))
   })
 
-  it("a dropped entry cannot be restored when the retention period has passed, or when its key was written again", () => {
-    const { cluster, dead } = withOneDead(2, { retention: 100_000 })
+  it("a dropped entry cannot be restored when the maximum offline time has passed, or when its key was written again", () => {
+    const { cluster, dead } = withOneDead(2, { maxOfflineTime: 100_000 })
     for (const key of ["a", "b"]) cluster.nodes[0]!.set(key, undefined)
     cluster.advance(90_000)
     reunite(cluster)

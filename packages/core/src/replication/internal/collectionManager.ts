@@ -1,11 +1,10 @@
 /**
- * The replicated collections of a node, with keys and values as bytes. `ReplicatedMap` and `ReplicatedCrdt` add types
+ * Manages the replicated collections of a node, with keys and values as bytes. `ReplicatedMap` and `ReplicatedCrdt` add types
  * to these collections.
  *
- * This module connects the replication state machine (`machine.ts`) to the stores and to broadcast. The machine works
- * in *steps*: each step handles one message, timer or command. After a defect, the protocol *restarts* with a new
- * machine, and `openCollection.ts` opens the collections again. `collection/collectionHandle.ts` has the states
- * of a collection.
+ * This module connects the replication state machine (`machine.ts`) to the stores and to broadcast. After a restart
+ * of the protocol, `openCollection.ts` opens the collections again. `collection/collectionHandle.ts` has the states of a
+ * collection. `../README.md` defines steps and restarts.
  *
  * @since 0.1.0
  */
@@ -37,10 +36,10 @@ import { keepReadyMark } from "./store/readyMark.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * The replicated collections of a node. The collections survive a restart of the protocol. This service sends nothing
+ * Manages the replicated collections of a node. The collections survive a restart of the protocol. This service sends nothing
  * while no collection is open.
  */
-export interface Replica {
+export interface CollectionManager {
   /**
    * Opens a collection until the scope closes. The name must be 1 to 120 bytes long and contain no white space. Fails
    * with `CollectionTaken`, `InvalidOption`, `StoreDamaged`, `StoreInUse`, `StoreFailed` or
@@ -54,13 +53,13 @@ export interface Replica {
 // -----------------------------------------------------------------------------
 
 /**
- * Runs the replicas of a node until the scope closes.
+ * Runs the collection manager of a node until the scope closes.
  *
  * @category constructors
  * @since 0.1.0
  */
 export const make: (settings: Settings) => Effect.Effect<
-  Replica,
+  CollectionManager,
   never,
   LocalNode | Membership | Broadcast | Lifecycle | Readiness | Scope.Scope
 > = Effect.fnUntraced(function*(settings) {
@@ -84,7 +83,8 @@ export const make: (settings: Settings) => Effect.Effect<
       selector: ({ id, members, random }) => selection.make(id, members, random),
       incarnation: () => runSync(membership.self).incarnation,
       stateOf: localCopies.stateOf,
-      isReserved: localCopies.isReserved,
+      countAnswer: localCopies.countAnswer,
+      isInFirstSync: localCopies.isInFirstSync,
       readWallOffset: () => clock.currentTimeMillisUnsafe() - monotonicMillis(clock),
       maxPayloadSize: broadcast.settings.maxPayloadSize,
       onEvent: reporter.onEvent
@@ -128,7 +128,7 @@ export const make: (settings: Settings) => Effect.Effect<
     storeMembers,
     localCopies
   }
-  return { open: (name, options) => open(parts, name, options) } satisfies Replica
+  return { open: (name, options) => open(parts, name, options) } satisfies CollectionManager
 })
 
 /**

@@ -13,15 +13,15 @@ import type { Lifetime } from "../expiry/lifetime.ts"
 export type Removal =
   /** A member has reported that the entry was deleted, so the node drops it. */
   | { readonly _tag: "Reported" }
-  /** A dropped entry has expired, has reached the end of the retention period, or must make room for another one. */
+  /** A dropped entry has expired, was kept for `maxOfflineTime`, or must make room for another one. */
   | { readonly _tag: "NoLongerRestorable" }
   /** The node removes a tombstone because it is old, because the map is full, or because a peer has removed it. */
-  | { readonly _tag: "Collected"; readonly isSettled: boolean }
-  /** A peer has sent a tombstone that is older than the retention period, so the node does not even store it. */
+  | { readonly _tag: "Collected"; readonly isCovered: boolean }
+  /** A peer has sent a tombstone that is older than the maximum offline time, so the node does not even store it. */
   | { readonly _tag: "Skipped" }
 
 /** What the node keeps of a removed entry. */
-export type Remains =
+export type RecordAfterRemoval =
   /** The whole entry, which the application can restore (`droppedEntries.ts`). */
   | "Entry"
   /** The key and the version, so that this write and all earlier ones count as deleted (`rememberedDeletes.ts`). */
@@ -33,7 +33,7 @@ export type Remains =
  *
  * @param lifetime the lifetime of the entry, or `undefined` if it has no time to live
  */
-export const chooseRemains = (removal: Removal, lifetime: Lifetime | undefined): Remains => {
+export const recordAfterRemoval = (removal: Removal, lifetime: Lifetime | undefined): RecordAfterRemoval => {
   // 1. A report can be a mistake, so the application gets a chance to restore the entry.
   if (removal._tag === "Reported") return "Entry"
 
@@ -55,7 +55,7 @@ export const chooseRemains = (removal: Removal, lifetime: Lifetime | undefined):
 
   // 6. The version vector misses either this write or the one that it has replaced. If a peer sent the missing write,
   // the node would take it for a new one.
-  if (!removal.isSettled) return "Version"
+  if (!removal.isCovered) return "Version"
 
   // 7. The version vector recognizes the write, and each value that the write has replaced expires by itself.
   return "Nothing"
