@@ -196,7 +196,7 @@ describe("MemoryTransport network models", () => {
       yield* Effect.forkChild(a.connect(there), { startImmediately: true })
       assert.strictEqual(dials[0]!.refusal(), "Unreachable")
       const b = yield* network.open({ address: there })
-      assert.strictEqual(dials[0]!.refusal(), "Refused")
+      assert.strictEqual(dials[0]!.refusal(), "NotAccepted")
       yield* b.accept(echo)
       assert.isUndefined(dials[0]!.refusal())
     }))

@@ -115,7 +115,7 @@ describe("Transport.fromMessages on a faulty channel", () => {
       const { connect } = yield* loopback()
       // the transport has both ends of each connection
       yield* Effect.replicateEffect(connect, 2048, { concurrency: "unbounded" })
-      assert.strictEqual(yield* reasonTagOf(connect), "Refused")
+      assert.strictEqual(yield* reasonTagOf(connect), "NotAccepted")
     }))
 })
 

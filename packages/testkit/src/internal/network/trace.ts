@@ -40,7 +40,7 @@ export const codes: {
     LinkFull: 27,
     Nat: 28
   },
-  outcomes: { Closed: 30, Reset: 31, Refused: 32, Unreachable: 33, TimedOut: 34, Crash: 35, Abandoned: 36 }
+  outcomes: { Closed: 30, Reset: 31, NotAccepted: 32, Unreachable: 33, TimedOut: 34, Crash: 35, Abandoned: 36 }
 }
 
 export class NetworkTrace {

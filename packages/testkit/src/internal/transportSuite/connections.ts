@@ -16,7 +16,7 @@ import { waitFor } from "./waits.ts"
 const assertRefused = (from: Peer, to: Peer) =>
   Effect.map(Effect.orDie(Effect.flip(roundTrip(from, to.address, bytes(1)))), (error) => {
     if (error._tag === "TimeoutError") throw error
-    assert.include(["Refused", "SocketCloseError"], error.reason._tag)
+    assert.include(["NotAccepted", "SocketCloseError"], error.reason._tag)
   })
 
 export const connections = (test: Register): void => {

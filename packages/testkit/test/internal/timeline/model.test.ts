@@ -79,7 +79,7 @@ describe("timeline/model", () => {
     assert.deepStrictEqual(broken.map(({ delivery, sort }) => [sort, delivery]), [["Request", "Lost"]])
     const refused = arrowsOf([
       opened[0]!,
-      { _tag: "StreamClosed", at: 9, outcome: "Refused", ...ends }
+      { _tag: "StreamClosed", at: 9, outcome: "NotAccepted", ...ends }
     ])
     assert.deepStrictEqual(refused.map(({ delivery }) => delivery), ["Lost"])
   })

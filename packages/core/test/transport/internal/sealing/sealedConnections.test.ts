@@ -98,7 +98,7 @@ describe("a handshake", () => {
     const keyPair = () => ({ publicKey: new Uint8Array(32), sharedSecret: () => new Uint8Array(32) })
     const weak = yield* Effect.provideService(start(0), Cipher, { ...cipher, keyPair })
     const node = yield* Effect.provideService(start(1), Cipher, cipher)
-    assert.strictEqual(yield* reasonTagOf(connect(weak, node)), "Refused")
+    assert.strictEqual(yield* reasonTagOf(connect(weak, node)), "NotAccepted")
     assert.strictEqual(yield* reasonTagOf(connect(node, weak)), "NotAuthenticated")
     assert.deepStrictEqual(node.refusals, ["BadSeal", "BadSeal"])
   })
