@@ -26,7 +26,7 @@ const eavesdropping: Attack = {
     })
 }
 
-/** Returns whether a plain datagram only asks its receiver for the address that it advertises. */
+/** Returns whether an unencrypted datagram only asks its receiver for the address that it advertises. */
 const isAddressQuestion = ({ bytes }: Packet): boolean =>
   bytes.length <= 40 && Wire.decode(bytes).messages[0]?._tag === "PathProbe"
 
@@ -129,7 +129,7 @@ const recording = ({ sim, wire }: Cluster): ReadonlyArray<Packet> => {
     .filter(({ from, to }) => addresses.has(from) && addresses.has(to))
 }
 
-/** Changes the recipient of a plain datagram to "any node". Leaves other packets unchanged. */
+/** Changes the recipient of an unencrypted datagram to "any node". Leaves other packets unchanged. */
 const readdress = ({ bytes, kind }: Packet): Uint8Array =>
   kind === "Datagram" && bytes[0] === Wire.magic
     ? Wire.assemble(clusterHash, [bytes.subarray(Wire.headerSize)], Wire.senderOf(bytes))

@@ -14,10 +14,10 @@ export const sealedMagic = 0xe7
 export const sealedVersion = 1
 
 /**
- * The reasons for a refusal. The code of a reason is its index plus 1. `PlainPeer` means that the connecting node does
+ * The reasons for a refusal. The code of a reason is its index plus 1. `UnencryptedPeer` means that the connecting node does
  * not encrypt. `NoKey` means that the accepting node has no key.
  */
-const reasons = ["UnknownKey", "ForeignVersion", "PlainPeer", "NoKey"] as const
+const reasons = ["UnknownKey", "ForeignVersion", "UnencryptedPeer", "NoKey"] as const
 
 /** This bit is set in the second byte if the refusing node is not ready. */
 const notReady = 0x80

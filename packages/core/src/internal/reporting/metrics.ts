@@ -51,7 +51,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  *
  * - a frame or a message cannot be decoded: `Malformed`, `ForeignVersion`, `ForeignCluster`, `UndecodableMessage`;
  * - a peer uses another membership protocol: `ForeignProtocol`;
- * - the keys differ: `PlainPeer` (the peer does not seal), `UnknownKey`, `RemovedKey`;
+ * - the keys differ: `UnencryptedPeer` (the peer does not seal), `UnknownKey`, `RemovedKey`;
  * - a sealed message is not authentic (`BadSeal`), is a copy (`Replay`), or has a timestamp that is wrong by more than
  *   30 s (`StaleClock`). Networks also duplicate messages, so a few copies are normal. A datagram that has waited for
  *   30 s, as in the socket of a frozen process, counts under both of the last two reasons;

@@ -28,7 +28,7 @@ export interface Sealing {
 
 /** The reasons for refusing a datagram or a connection, each with its log message. */
 const explanations = {
-  PlainPeer:
+  UnencryptedPeer:
     "the message is not sealed. Give the peer the cluster key, and set its option `sealing` (GOSSIP_SEALING) " +
     "to \"send\" or \"require\"",
   UnknownKey: "this node does not have the key of the peer. Give all nodes the same keys",

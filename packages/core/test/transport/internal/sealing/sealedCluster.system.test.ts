@@ -61,7 +61,7 @@ const underLoad = Effect.fnUntraced(
     const count = (name: keyof typeof counts) => Effect.sync(() => counts[name]++)
     const fork = <E>(name: string, effect: Effect.Effect<unknown, E, Load>) => sim.on(name, Effect.forkScoped(effect))
     let isDone = false
-    // some of these sizes fit into a plain datagram, but not into a sealed one
+    // some of these sizes fit into an unencrypted datagram, but not into a sealed one
     const publish = Load.use((load) => load.publish(new Uint8Array(1280 + 7 * counts.published++ % 100)))
     const peer = (yield* sim.on(from!, MemberRpc.client(Calls))).to(to!)
     const endless = [
@@ -121,7 +121,7 @@ describe("a sealed cluster", () => {
     yield* sim.join("late")
     assert.deepStrictEqual(yield* readersOf(sim, "a"), names)
     assert.lengthOf(yield* sim.knownMembers("late"), 1)
-    assert.isAbove(drops(sim, "n0", "PlainPeer"), 0)
+    assert.isAbove(drops(sim, "n0", "UnencryptedPeer"), 0)
   })
 
   it("makes both sides warn about the cluster key if the seed has none", () => {

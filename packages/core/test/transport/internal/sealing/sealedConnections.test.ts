@@ -73,7 +73,7 @@ describe("a handshake", () => {
       const end = yield* connect(attacker, server)
       yield* end.write(flip(toClient.bytes(), index))
       assert.deepStrictEqual([...end.bytes()], [[0xe7, 3], [0xe7, 2]][index] ?? [0xe7, 1])
-      assert.strictEqual(server.refusals[index], ["PlainPeer", "ForeignVersion"][index] ?? "UnknownKey")
+      assert.strictEqual(server.refusals[index], ["UnencryptedPeer", "ForeignVersion"][index] ?? "UnknownKey")
       assert.isDefined(end.code)
     }
     assert.deepStrictEqual([keyPairs, server.accepted], [0, []])
