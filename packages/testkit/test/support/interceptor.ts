@@ -48,8 +48,8 @@ export const transport = (inner: Transport["Service"], rewrite: Rewrite): Transp
     return inner.send(to, rewritten.length > inner.maxDatagramSize ? bytes : rewritten)
   },
   connect: (to) => Effect.map(inner.connect(to), (connection) => intercept(connection, to, rewrite)),
-  accept: (handler, isReady) =>
-    inner.accept((from, connection) => handler(from, intercept(connection, from, rewrite)), isReady)
+  accept: (handler, hasBeenReady) =>
+    inner.accept((from, connection) => handler(from, intercept(connection, from, rewrite)), hasBeenReady)
 })
 
 /**

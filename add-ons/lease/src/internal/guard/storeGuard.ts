@@ -101,7 +101,7 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   // This node has not joined yet, so it may not know all nodes that could be rivals. If the answers show that there is
   // a cluster to join, stay inactive until the join.
   const showsClusterToJoin = (answer: Answer): boolean => {
-    if (answer._tag === "Refused") return answer.isReady
+    if (answer._tag === "Refused") return answer.hasBeenReady
     const isFromOtherNode = answer._tag === "Accepted" && answer.id !== node.id
     return isFromOtherNode && !hadMembers
   }

@@ -44,8 +44,8 @@ const gatedTransport = (inner: Transport["Service"], link: Latch.Latch): Transpo
   ...inner,
   send: (to, datagram) => link.isOpen() ? inner.send(to, datagram) : undefined,
   connect: (to) => Effect.map(inner.connect(to), (connection) => gatedConnection(connection, link)),
-  accept: (handler, isReady) =>
-    inner.accept((from, connection) => handler(from, gatedConnection(connection, link)), isReady)
+  accept: (handler, hasBeenReady) =>
+    inner.accept((from, connection) => handler(from, gatedConnection(connection, link)), hasBeenReady)
 })
 
 /** Wraps the store and the transport of a node, so that closing the latch `link` mutes the node. */

@@ -1,7 +1,7 @@
 /**
  * Encodes the two bytes with which a node refuses a connection because the two ends do not agree on sealing, which is
  * the encryption with a cluster key. The first byte is `sealedMagic`. The second one has the reason, and a flag that
- * says whether the refusing node is ready.
+ * says whether the refusing node has been ready.
  *
  * Nodes with and without keys send and read these bytes, so they are not authenticated. Anyone could forge them, so a
  * refusal is allowed only one effect: it can keep a starting node from becoming ready.
@@ -19,19 +19,19 @@ export const sealedVersion = 1
  */
 const reasons = ["UnknownKey", "ForeignVersion", "UnencryptedPeer", "NoKey"] as const
 
-/** This bit is set in the second byte if the refusing node is not ready. */
-const notReady = 0x80
+/** This bit is set in the second byte if `hasBeenReady` is false. */
+const notBeenReady = 0x80
 
 export interface SealRefusal {
   readonly reason: typeof reasons[number]
-  /** Whether the refusing node is ready. */
-  readonly isReady: boolean
+  /** Whether the refusing node has been ready, and has not left since. */
+  readonly hasBeenReady: boolean
 }
 
-export const packRefusal = ({ isReady, reason }: SealRefusal): Uint8Array =>
-  Uint8Array.of(sealedMagic, (reasons.indexOf(reason) + 1) | (isReady ? 0 : notReady))
+export const packRefusal = ({ hasBeenReady, reason }: SealRefusal): Uint8Array =>
+  Uint8Array.of(sealedMagic, (reasons.indexOf(reason) + 1) | (hasBeenReady ? 0 : notBeenReady))
 
 export const unpackRefusal = ([first, second = 0]: Iterable<number>): SealRefusal | undefined => {
-  const reason = first === sealedMagic ? reasons[(second & ~notReady) - 1] : undefined
-  return reason && { reason, isReady: second < notReady }
+  const reason = first === sealedMagic ? reasons[(second & ~notBeenReady) - 1] : undefined
+  return reason && { reason, hasBeenReady: second < notBeenReady }
 }

@@ -24,19 +24,19 @@ import type { Answer } from "../../../src/node/LocalNode.ts"
 
 const address = "10.0.0.1:7946" as Address
 
-const accepted = (id: string, isReady: boolean, advertised = address): Answer => ({
+const accepted = (id: string, hasBeenReady: boolean, advertised = address): Answer => ({
   _tag: "Accepted",
   address,
   advertised,
   id,
-  isReady,
+  hasBeenReady,
   announcements: new Map()
 })
 
-const refused = (isReady: boolean): Answer => ({
+const refused = (hasBeenReady: boolean): Answer => ({
   _tag: "Refused",
   address,
-  isReady,
+  hasBeenReady,
   cause: "Key",
   problem: "wrong key"
 })
