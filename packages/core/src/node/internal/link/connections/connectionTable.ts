@@ -16,7 +16,7 @@ import { logFailure } from "../../../../internal/errors/logFailure.ts"
 import { ReportDefect } from "../../../../internal/errors/reportDefect.ts"
 import type { Peer } from "../../../Protocol.ts"
 import type { Failure } from "../paths/stalledConnections.ts"
-import { type Connection, empty, type End, ended, type Handlers, type Runtime, tickInterval } from "./connection.ts"
+import { type Connection, empty, type EndReason, ended, type Handlers, type Runtime, tickInterval } from "./connection.ts"
 import { inquiryPurpose, type Target, watchPurpose } from "./handshake.ts"
 import { RecordType } from "./records.ts"
 
@@ -177,7 +177,7 @@ export const makeTable = (
   }
 
   /** Runs `opening`, and then passes each record to the handlers until the connection ends. */
-  const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
+  const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, EndReason, Scope.Scope>) => {
     const onDefect = logDefect(target.purpose)
     const maxSize = target.purpose === watchPurpose ? maxWatchRecordSize : maxRequestSize
     const read = Effect.flatMap(Effect.suspend(() => connection.read(maxSize)), handlers.onRecord)
