@@ -27,7 +27,7 @@ const eavesdropping: Attack = {
 }
 
 /** Returns whether an unencrypted datagram only asks its receiver for the address that it advertises. */
-const isAddressQuestion = ({ bytes }: Packet): boolean =>
+const isAddressQuery = ({ bytes }: Packet): boolean =>
   bytes.length <= 40 && Wire.decode(bytes).messages[0]?._tag === "PathProbe"
 
 const amplification: Attack = {
@@ -73,8 +73,8 @@ const amplification: Attack = {
         yield* sim.advance("1 second")
         // the third party accepts no connection, so only datagrams reach it
         const arrived = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "Datagram" && to === address)
-        // The security reference allows one question per minute to be larger than its cause. The attack takes less time
-        allowed ??= arrived.find((packet) => packet.bytes.length > sent && isAddressQuestion(packet))
+        // The security reference allows one address query per minute to be larger than its cause. The attack takes less time
+        allowed ??= arrived.find((packet) => packet.bytes.length > sent && isAddressQuery(packet))
         const reflected = arrived.filter((packet) => packet !== allowed)
           .reduce((sum, { bytes }) => sum + bytes.length, 0)
         if (reflected / sent > worst.reflected / worst.sent) worst = { sent, reflected }

@@ -47,7 +47,7 @@ export interface Evidence {
   /** Whether the target has announced a new incarnation since the probe began. */
   readonly hasNewIncarnation: boolean
   /** Whether the target has never answered this node at its address. */
-  readonly isAddressMissing: boolean
+  readonly isNeverReached: boolean
   /** The milliseconds since the target has refuted a suspicion. Infinity if it has not, or is suspected again. */
   readonly timeSinceRefutation: number
 }
@@ -90,11 +90,11 @@ const healthChangeAfterFailure = ({ answer, expectedNacks, nacks }: Evidence): n
 }
 
 const actionsAfterFailure = (evidence: Evidence): ReadonlyArray<Action> => {
-  const { hasNewIncarnation, isAddressMissing, kind, timeSinceRefutation } = evidence
+  const { hasNewIncarnation, isNeverReached, kind, timeSinceRefutation } = evidence
   // The failure says nothing about the new incarnation. But the application still waits for the result of its probe.
   if (hasNewIncarnation) return kind === "OnDemand" ? ["Repeat"] : []
   // An unreachable member is not suspected, because it would only refute the suspicion again.
-  const isUnreachable = isAddressMissing && timeSinceRefutation < unreachableTime
+  const isUnreachable = isNeverReached && timeSinceRefutation < unreachableTime
   switch (kind) {
     case "Periodic":
       return isUnreachable ? ["WarnOfAddress"] : ["Suspect", "ReportNoAnswer"]

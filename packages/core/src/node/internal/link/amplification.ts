@@ -14,13 +14,13 @@
  *
  * These are the exceptions to the limit for unknown peers:
  *
- * | the node may also send                          | at most                    | because                       |
- * | ----------------------------------------------- | -------------------------- | ----------------------------- |
- * | a challenge, or a question about a kept message | one per minute and address | a new member must be verified |
- * | a question, while any peer is missing           | one per 30 s and address   | the source may be that peer   |
+ * | the node may also send                                | at most                    | because                       |
+ * | ----------------------------------------------------- | -------------------------- | ----------------------------- |
+ * | a challenge, or an address query about a kept message | one per minute and address | a new member must be verified |
+ * | an address query, while any peer is `NeverReached`    | one per 30 s and address   | the source may be that peer   |
  *
- * A challenge is a message that tests whether a node exists at an address, such as `VerifyRequest`. A question is a
- * `PathProbe` that asks a source which address it advertises (`paths/detours.ts`). `inbound.ts` explains kept messages.
+ * A challenge is a message that tests whether a node exists at an address, such as `VerifyRequest`.
+ * `paths/observedAddresses.ts` explains address queries. `inbound.ts` explains kept messages.
  *
  * This file counts those two exceptions. The following traffic is not counted. A forged datagram can cause it, but only
  * towards an address that the node knows, or has known, as that of a member:
@@ -30,8 +30,8 @@
  * | the updates and the probe that fill up an answer      | the free space of its datagram    | `outbox.ts`, `datagrams.ts`   |
  * | a message that is no answer, such as an indirect ping | what its protocol allows          | the protocols                 |
  * | the probes of a check                                 | one check at a time for each peer | `paths/path.ts`               |
- * | an ack to the member that a probe claims to be from   | one for each such probe           | `paths/detours.ts`            |
- * | a probe to the advertised address, during a detour    | one per minute and peer           | `datagrams.ts`                |
+ * | an ack to the member that a probe claims to be from   | one for each such probe           | `paths/observedAddresses.ts`  |
+ * | a probe to an advertised address that is not in use   | one per minute and peer           | `datagrams.ts`                |
  * | a probe while connections to a member fail            | one per second and member         | `paths/stalledConnections.ts` |
  *
  * A response, and an answer to a member over a connection, need no limit, because the source of a connection cannot be
@@ -56,13 +56,13 @@ const maxUnknownPeers = 1024
 /** Maximum credit of an unknown peer, so that an attacker cannot save credit for a burst. */
 const maxCredit = 4096
 
-/** Minimum time between two questions to one source, if the node has kept a message of that source. */
-const questionInterval = 400
+/** Minimum time between two address queries to one source, if the node has kept a message of that source. */
+const queryInterval = 400
 
-/** Minimum time between two questions to one source, in the search for a missing peer. */
+/** Minimum time between two address queries to one source, in the search for a never-reached peer. */
 const searchInterval = 30_000
 
-/** Maximum number of sources that get a question within such an interval. */
+/** Maximum number of sources that get an address query within such an interval. */
 const maxAskedSources = 256
 
 /** A message that the node is about to send. */
@@ -81,7 +81,7 @@ export class AmplificationLimits {
   readonly #credits = new RecentMap<Address, number>(maxUnknownPeers)
   readonly #challenges = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxUnknownPeers })
   readonly #quotas = new RateLimit({ limit: mebibyte, period: 1000, maxKeys: 16_384 })
-  /** The time of the last question to each source, the oldest first. */
+  /** The time of the last query to each source, the oldest first. */
   readonly #askedAt = new RecentMap<Address, number>(maxAskedSources)
 
   /** Called for each datagram of an unknown peer. */
@@ -121,36 +121,36 @@ export class AmplificationLimits {
   }
 
   // ---------------------------------------------------------------------------
-  // questions to sources
+  // address queries
   // ---------------------------------------------------------------------------
 
   /**
-   * Counts a question to the source of a kept message. Returns false if the node must not ask now.
+   * Counts an address query to the source of a kept message. Returns false if the node must not ask now.
    *
-   * A question up to the size of the source's datagram uses credit, like any answer. A larger one is allowed only as the
+   * A query up to the size of the source's datagram uses credit, like any answer. A larger one is allowed only as the
    * challenge of this minute, even if the source has credit from earlier datagrams.
    *
-   * @param size the size of the datagram with the question
+   * @param size the size of the datagram with the query
    */
-  takeQuestion({ source, unansweredBytes }: DatagramOrigin, size: number, now: number): boolean {
+  takeAddressQuery({ source, unansweredBytes }: DatagramOrigin, size: number, now: number): boolean {
     const isAnswerSized = size <= unansweredBytes
     const hasCredit = isAnswerSized && size <= this.#creditOf(source)
     const isAllowed = hasCredit || this.#challenges.hasRoom(source, now)
-    if (!isAllowed || !this.#isQuestionDue(source, questionInterval, now)) return false
+    if (!isAllowed || !this.#isQueryDue(source, queryInterval, now)) return false
     if (isAnswerSized) this.#chargeUnknownPeer(source, size, now)
     else this.#challenges.take(source, 1, now)
     this.#askedAt.set(source, now)
     return true
   }
 
-  /** Counts a question in the search for a missing peer, which needs no credit. Returns false if it is too early. */
-  takeSearchQuestion(source: Address, now: number): boolean {
-    if (!this.#isQuestionDue(source, searchInterval, now)) return false
+  /** Counts an address query in the search for a never-reached peer, which needs no credit. Returns false if it is too early. */
+  takeSearchQuery(source: Address, now: number): boolean {
+    if (!this.#isQueryDue(source, searchInterval, now)) return false
     this.#askedAt.set(source, now)
     return true
   }
 
-  #isQuestionDue(source: Address, interval: number, now: number): boolean {
+  #isQueryDue(source: Address, interval: number, now: number): boolean {
     const askedAt = this.#askedAt.get(source)
     if (askedAt !== undefined) return now - askedAt >= interval
     if (this.#askedAt.size < maxAskedSources) return true

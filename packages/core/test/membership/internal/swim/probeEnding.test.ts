@@ -9,12 +9,12 @@ const failed: Evidence = {
   nacks: 3,
   isGone: false,
   hasNewIncarnation: false,
-  isAddressMissing: false,
+  isNeverReached: false,
   timeSinceRefutation: Infinity
 }
 
 const minutes = 60_000
-const unreachable = { isAddressMissing: true, timeSinceRefutation: 9 * minutes }
+const unreachable = { isNeverReached: true, timeSinceRefutation: 9 * minutes }
 const suspect: ReadonlyArray<Action> = ["Suspect", "ReportNoAnswer"]
 
 describe("the end of a probe", () => {
@@ -53,7 +53,7 @@ describe("the end of a probe", () => {
     ],
     [
       "suspects a member that has answered before, although it has just refuted a suspicion",
-      { ...unreachable, isAddressMissing: false },
+      { ...unreachable, isNeverReached: false },
       suspect,
       ["ReportNoAnswer"],
       suspect

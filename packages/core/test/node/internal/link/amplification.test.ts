@@ -57,19 +57,19 @@ describe("an unknown peer", () => {
     assert.deepStrictEqual(results, [true, false, true])
   })
 
-  it("gets a question that is larger than its datagram only once per minute, even if it has credit", () => {
+  it("gets an address query that is larger than its datagram only once per minute, even if it has credit", () => {
     const limits = new AmplificationLimits()
     limits.addCredit(peer, 1000)
-    const results = [0, 1000, 60_000].map((now) => limits.takeQuestion(datagramOf(20), 40, now))
+    const results = [0, 1000, 60_000].map((now) => limits.takeAddressQuery(datagramOf(20), 40, now))
     assert.deepStrictEqual(results, [true, false, true])
   })
 
-  it("gets a question of the search only if fewer than 256 others have got one within 30 s", () => {
+  it("gets an address query of the search only if fewer than 256 others have got one within 30 s", () => {
     const limits = new AmplificationLimits()
     for (let port = 1; port <= 256; port++) {
-      assert.isTrue(limits.takeSearchQuestion(Address.makeUnsafe({ host: "192.0.2.1", port }), 0))
+      assert.isTrue(limits.takeSearchQuery(Address.makeUnsafe({ host: "192.0.2.1", port }), 0))
     }
-    assert.isFalse(limits.takeSearchQuestion(peer, 29_999))
-    assert.isTrue(limits.takeSearchQuestion(peer, 30_000))
+    assert.isFalse(limits.takeSearchQuery(peer, 29_999))
+    assert.isTrue(limits.takeSearchQuery(peer, 30_000))
   })
 })

@@ -209,9 +209,9 @@ describe("a stranger that poses as the NAT of a member", () => {
       Effect.gen(function*() {
         const [n0, n1, n2] = [addressOf(sim, "n0"), addressOf(sim, "n1"), addressOf(sim, "n2")]
         const stranger = yield* addStranger(sim)
-        let isMissing = (_: Address) => true
+        let isNeverReached = (_: Address) => true
         const node = yield* sim.on("n0", LocalNode)
-        // attach a protocol only to get at the link layer's list of missing peers
+        // attach a protocol only to get at the link layer's list of never-reached peers
         yield* sim.on(
           "n0",
           node.attach({
@@ -219,7 +219,7 @@ describe("a stranger that poses as the NAT of a member", () => {
             messages: Schema.Union([Schema.TaggedStruct("TestHello", {})]),
             accepts: "Anyone",
             make: (context) => {
-              isMissing = (context as unknown as DirectoryContext).isMissing
+              isNeverReached = (context as unknown as DirectoryContext).isNeverReached
               return { start: () => {}, receive: () => {} }
             }
           })
@@ -228,7 +228,7 @@ describe("a stranger that poses as the NAT of a member", () => {
         stranger.copyTo = (from, to) => from === n1 && to === n2 ? n0 : undefined
         yield* sim.advance("15 seconds")
         assert.isAbove(sim.count("n0", GossipMetrics.drops, { reason: "Misdirected" }), 0)
-        assert.isFalse(isMissing(n1))
+        assert.isFalse(isNeverReached(n1))
       })))
 })
 

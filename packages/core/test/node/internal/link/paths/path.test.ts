@@ -22,9 +22,9 @@ const limit = smallerSize(fullSize)
 /** A path, and all that surrounds it. */
 class Fixture {
   now = 0
-  hasDetour = false
+  usesObservedAddress = false
   isMember = true
-  /** What the path has told the search for missing peers. */
+  /** What the path has told the search for never-reached peers. */
   readonly missed: Array<"check" | "connection"> = []
   readonly logs: Array<string> = []
   diagnosis: Diagnosis | undefined
@@ -59,16 +59,16 @@ class Fixture {
         expect: (onAck) => this.#listeners.push(onAck) - 1,
         send: (_, nonce, size) => this.probes.push({ nonce, size })
       },
-      detours: {
+      observedAddresses: {
         onCheckAcknowledged: () => {
           this.missed.length = 0
         },
         onUnreachable: (_, evidence) =>
           this.missed.push(evidence?.hasConnectionFailed === true ? "connection" : "check"),
-        endDetour: () => {
-          const { hasDetour } = this
-          this.hasDetour = false
-          return hasDetour
+        returnToAdvertised: () => {
+          const { usesObservedAddress } = this
+          this.usesObservedAddress = false
+          return usesObservedAddress
         }
       }
     }, peer)
@@ -121,9 +121,9 @@ const sendFrame: Event = ({ path }) => path.onFrameSentOverConnection()
 const frameOnOwnConnection: Event = ({ path }) => path.onFrameReceivedOverConnection(true)
 const frameOnPeersConnection: Event = ({ path }) => path.onFrameReceivedOverConnection(false)
 const connectionFails: Event = ({ path }) => path.onConnectionFailed()
-const detourBegins: Event = ({ path }) => path.onDetourStart()
-const useDetour: Event = (fixture) => {
-  fixture.hasDetour = true
+const switchToObserved: Event = ({ path }) => path.onSwitchToObserved()
+const useObserved: Event = (fixture) => {
+  fixture.usesObservedAddress = true
 }
 const becomePatient: Event = ({ lateAck }) => lateAck.renew()
 
@@ -177,13 +177,13 @@ describe("the state of a path", () => {
     ["the path is cut if the smallest size is lost", [cut], "Cut 0"],
     ["that also holds during a search", [searching, lose], "Cut 0"],
     ["that also holds with a limit", [limited, lose, lose], "Cut 0"],
-    ["a detour that fails is given up first", [useDetour, cut], "Open Infinity"],
-    ["the advertised address is then checked", [useDetour, cut, lose], "Cut 0"],
+    ["an observed address that fails is given up first", [useObserved, cut], "Open Infinity"],
+    ["the advertised address is then checked", [useObserved, cut, lose], "Cut 0"],
     ["a cut path stays cut while its checks fail", [cut, wait(checkPause.first), sendFrame, lose], "Cut 0"],
     ["even a late ack opens a cut path", [cut, ack], "Open Infinity"],
     ["a frame over a connection shows that only UDP is blocked", [blockedAndIdle, frameOnOwnConnection], "Blocked 0"],
     ["such a frame says nothing about a path that works", [limitedAndIdle, frameOnOwnConnection], `Limited ${limit}`],
-    ["a detour can begin before the first check", [detourBegins], "Open Infinity"],
+    ["the switch to an observed address can come before the first check", [switchToObserved], "Open Infinity"],
     ["an ack ends the block", [blocked, ack], "Open Infinity"],
     ["the ack of an earlier check does not", [blocked, (fixture) => fixture.ack(fixture.probes[0])], "Blocked 0"],
     ["datagrams are used again if a connection fails during a search", [searching, connectionFails], "Open Infinity"],
@@ -192,8 +192,8 @@ describe("the state of a path", () => {
     ["or on a blocked path", [blocked, connectionFails], "Open Infinity"],
     ["but not while the peer's own connection works", [cut, frameOnPeersConnection, connectionFails], "Blocked 0"],
     [
-      "a detour begins with datagrams, and with no check of the old address",
-      [blocked, detourBegins, lose],
+      "an observed address begins with datagrams, and with no check of the old address",
+      [blocked, switchToObserved, lose],
       "Open Infinity"
     ]
   ])("%s", (_title, events, expected) => assert.strictEqual(after(...events).state, expected))
@@ -277,7 +277,7 @@ describe("the next check of a path", () => {
     ["a size that has arrived long ago", inOrder(arrive(size), wait(validity)), true],
     ["no size while a check runs", smallest, false],
     ["a size that has arrived before a cut", inOrder(arrive(size), cut, ack), true],
-    ["a size that has arrived before a detour", inOrder(arrive(size), detourBegins), true],
+    ["a size that has arrived before the switch to an observed address", inOrder(arrive(size), switchToObserved), true],
     [
       "a size that has arrived before a search",
       inOrder(arrive(1100), searching, connectionFails, ack, wait(connectionPause.first)),

@@ -349,36 +349,36 @@ describe("Paths", () => {
 
   it("learns a peer's source address from its answer to a probe, and maps that address to the advertised one", () => {
     const network = new Network()
-    assert.strictEqual(network.paths.detours.addresses.advertisedBy(elsewhere), elsewhere)
+    assert.strictEqual(network.paths.observedAddresses.peers.advertisedBy(elsewhere), elsewhere)
     network.source = elsewhere
     network.silence()
-    assert.strictEqual(network.paths.detours.addresses.advertisedBy(elsewhere), peer)
+    assert.strictEqual(network.paths.observedAddresses.peers.advertisedBy(elsewhere), peer)
   })
 
   it("does not look for another address of a peer that may have moved, while its advertised address works", () => {
     const network = new Network()
     network.paths.onMessageReceived(peer, true, detector.name)
-    network.paths.detours.onPossibleMove(peer)
+    network.paths.observedAddresses.onPossibleMove(peer)
     network.paths.onMessageReceived(elsewhere, true, detector.name)
     network.advance(10_000)
     assert.deepStrictEqual(network.probes, [])
     network.silence()
     network.advance(10_000)
-    assert.isFalse(network.paths.detours.addresses.isMissing(peer))
-    assert.strictEqual(network.paths.detours.addresses.sendAddressOf(peer), peer)
+    assert.isFalse(network.paths.observedAddresses.peers.isNeverReached(peer))
+    assert.strictEqual(network.paths.observedAddresses.peers.sendAddressOf(peer), peer)
   })
 
-  it("looks for a missing peer, even if many earlier peers have never answered", () => {
-    const { detours } = new Network().paths
-    for (let port = 1; port <= 1000; port++) detours.onUnreachable(Address.makeUnsafe({ host: "10.0.1.1", port }))
-    detours.onUnreachable(peer)
-    assert.isTrue(detours.addresses.isMissing(peer))
+  it("looks for a never-reached peer, even if many earlier peers have never answered", () => {
+    const { observedAddresses } = new Network().paths
+    for (let port = 1; port <= 1000; port++) observedAddresses.onUnreachable(Address.makeUnsafe({ host: "10.0.1.1", port }))
+    observedAddresses.onUnreachable(peer)
+    assert.isTrue(observedAddresses.peers.isNeverReached(peer))
   })
 
-  it("asks an unknown source every 30 s while a peer is missing", () => {
+  it("asks an unknown source every 30 s while a peer has never been reached", () => {
     const network = new Network()
     network.mtu = 0
-    network.paths.detours.onUnreachable(peer)
+    network.paths.observedAddresses.onUnreachable(peer)
     for (let second = 0; second < 120; second++) {
       network.paths.onMessageReceived(elsewhere, true, detector.name)
       network.advance(1000)

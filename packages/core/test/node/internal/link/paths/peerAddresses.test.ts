@@ -12,11 +12,11 @@ type Event = (addresses: PeerAddresses) => void
 const answer: Event = (addresses) => addresses.onAnswer(peer)
 const ackFrom = (from: Address, of = peer): Event => (addresses) => addresses.onAckFromOtherSource(of, from)
 const unreachable: Event = (addresses) => addresses.onUnreachable(peer)
-const introduction: Event = (addresses) => addresses.onAddressReply(peer, source)
+const addressReply: Event = (addresses) => addresses.onAddressReply(peer, source)
 const move: Event = (addresses) => addresses.onPossibleMove(peer)
 const sourceLost: Event = (addresses) => addresses.onSourceLost(source)
-const detourEnd: Event = (addresses) => addresses.onDetourEnd(peer)
-const detour = [unreachable, introduction]
+const returnToAdvertised: Event = (addresses) => addresses.onReturnToAdvertised(peer)
+const useObserved = [unreachable, addressReply]
 
 const after = (events: ReadonlyArray<Event>) => {
   const addresses = new PeerAddresses()
@@ -27,26 +27,26 @@ const after = (events: ReadonlyArray<Event>) => {
 describe("the record of a peer", () => {
   it.each<[string, ReadonlyArray<Event>, string]>([
     ["a peer that answers is direct", [answer], "Direct"],
-    ["a peer that has never answered goes missing", [unreachable], "Missing"],
-    ["a missing peer that answers is direct", [unreachable, answer], "Direct"],
-    ["nobody can claim a peer that has answered, not even during an outage", [answer, ...detour], "Direct"],
-    ["a peer that may have moved can go missing", [answer, move, unreachable], "Missing"],
-    ["a missing peer gets a detour", detour, "Detour"],
+    ["a peer that has never answered becomes NeverReached", [unreachable], "NeverReached"],
+    ["a never-reached peer that answers is direct", [unreachable, answer], "Direct"],
+    ["nobody can claim a peer that has answered, not even during an outage", [answer, ...useObserved], "Direct"],
+    ["a peer that may have moved can become NeverReached", [answer, move, unreachable], "NeverReached"],
+    ["an address reply gives a never-reached peer an observed address", useObserved, "UsesObserved"],
     ["the ack of a check reveals the source of a peer", [ackFrom(source), unreachable], "OtherSource"],
-    ["that peer can move too", [ackFrom(source), move, unreachable], "Missing"],
-    ["a forged ack does not change a detour", [...detour, ackFrom(forged), unreachable], "Detour"],
-    ["a detour that has never worked is given up", [...detour, unreachable], "Missing"],
+    ["that peer can move too", [ackFrom(source), move, unreachable], "NeverReached"],
+    ["a forged ack does not change an observed address", [...useObserved, ackFrom(forged), unreachable], "UsesObserved"],
+    ["an observed address that has never worked is given up", [...useObserved, unreachable], "NeverReached"],
     ["a peer that loses its source stays reachable", [ackFrom(source), sourceLost], "Direct"],
     ["so does a peer whose source passes to another peer", [ackFrom(source), ackFrom(source, other)], "Direct"],
-    ["the answers over a detour do not count once it has lost its source", [...detour, answer, sourceLost], "Untried"],
-    ["nor do they once it has ended", [...detour, answer, detourEnd], "Untried"],
-    ["a peer without a detour has none to end", [ackFrom(source), detourEnd], "OtherSource"]
+    ["the answers at an observed address do not count once another node has it", [...useObserved, answer, sourceLost], "Untried"],
+    ["nor do they after the return to the advertised address", [...useObserved, answer, returnToAdvertised], "Untried"],
+    ["that return changes nothing if no observed address is used", [ackFrom(source), returnToAdvertised], "OtherSource"]
   ])("%s", (_title, events, expected) => {
     const addresses = after(events)
-    const hasSource = expected === "OtherSource" || expected === "Detour"
+    const hasSource = expected === "OtherSource" || expected === "UsesObserved"
     assert.strictEqual(addresses.recordOf(peer)._tag, expected)
-    assert.strictEqual(addresses.isMissing(peer), expected === "Missing")
+    assert.strictEqual(addresses.isNeverReached(peer), expected === "NeverReached")
     assert.strictEqual(addresses.advertisedBy(source) === peer, hasSource)
-    assert.strictEqual(addresses.sendAddressOf(peer), expected === "Detour" ? source : peer)
+    assert.strictEqual(addresses.sendAddressOf(peer), expected === "UsesObserved" ? source : peer)
   })
 })

@@ -35,7 +35,7 @@ const warningAt = (step: number, isChannel = false): string | undefined => {
     },
     probes,
     members: { get: () => member },
-    addresses: { hasDetour: () => false },
+    addresses: { usesObservedAddress: () => false },
     isChannel
   })
   for (; now < 60_000; now += step) {

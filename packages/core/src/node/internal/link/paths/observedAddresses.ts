@@ -2,9 +2,10 @@
  * Finds a way to a peer behind NAT. This file sends the messages and the warnings. `peerAddresses.ts` has the record of
  * each peer, with its states.
  *
- * The datagrams of such a peer come from another address (the source) than the one that the peer advertises. The peer
- * is "missing" if the node has tried its advertised address, and has never had an answer there. The node then searches
- * for it: it asks unknown sources which address they advertise. The answer is an _address reply_.
+ * The datagrams of such a peer come from another source address than the one that the peer advertises. The peer is
+ * `NeverReached` if the node has tried its advertised address, and has never had an answer there. The node then
+ * searches for it: it sends an _address query_ to each unknown source address. The _address reply_ says which address
+ * the sender advertises.
  *
  * ```text
  * this node                     source 192.0.2.1:4000
@@ -13,11 +14,12 @@
  *                          <-   PathAck: "I advertise 10.0.0.5:7946"
  * ```
  *
- * If the peer at 10.0.0.5:7946 is missing, the node sends to 192.0.2.1:4000 from then on, which is called a detour.
- * If that peer is not missing, but is a live member, the node checks the path to 10.0.0.5:7946. The source of that
- * check's ack then shows whether the reply is true.
+ * If the peer at 10.0.0.5:7946 is `NeverReached`, the node sends to 192.0.2.1:4000 from then on. This is the _observed
+ * address_ of the peer, as in libp2p. If that peer is in another state, and is a live member, the node checks the path
+ * to 10.0.0.5:7946. The source of that check's ack then shows whether the reply is true.
  *
- * A detour ends when the source stops answering, or when a datagram of the peer comes from its advertised address.
+ * The node returns to the advertised address when a datagram of the peer comes from there, or when the observed address
+ * stops answering.
  */
 import type { Address } from "../../../../Address.ts"
 import { RecentMap } from "../../../../internal/collections/recentMap.ts"
@@ -27,7 +29,7 @@ import { headerSize } from "../../frame.ts"
 import type { AmplificationLimits } from "../amplification.ts"
 import type { DatagramOrigin } from "../answers.ts"
 import { encodeMessage, type Message, type PathProbe, probeFrom } from "./messages.ts"
-import { type Missing, PeerAddresses, type ReadonlyPeerAddresses } from "./peerAddresses.ts"
+import { type NeverReached, PeerAddresses, type ReadonlyPeerAddresses } from "./peerAddresses.ts"
 import type { Probes } from "./probes.ts"
 
 const remedy = "Check the option `advertise` (GOSSIP_ADVERTISE) of that node"
@@ -44,16 +46,16 @@ const maxResponders = 16
 interface Dependencies {
   readonly context: Pick<ProtocolContext<Message>, "address" | "now" | "send" | "setTimer" | "warn">
   readonly probes: Pick<Probes, "expect" | "send">
-  readonly limits: Pick<AmplificationLimits, "takeQuestion" | "takeSearchQuestion">
+  readonly limits: Pick<AmplificationLimits, "takeAddressQuery" | "takeSearchQuery">
   /** Returns the name of the live member at an address. */
   readonly nameOf: (address: Address) => string | undefined
   /** Checks whether datagrams reach an advertised address. */
   readonly checkPath: (to: Address) => void
   /** Tells the path to a peer that its datagrams go to another address from now on. */
-  readonly onDetourStart: (to: Address) => void
+  readonly onSwitchToObserved: (to: Address) => void
 }
 
-export class Detours {
+export class ObservedAddresses {
   readonly #dependencies: Dependencies
   readonly #addresses = new PeerAddresses()
   /** The addresses that most recently responded to a request, for example seed addresses. */
@@ -63,7 +65,7 @@ export class Detours {
     this.#dependencies = dependencies
   }
 
-  get addresses(): ReadonlyPeerAddresses {
+  get peers(): ReadonlyPeerAddresses {
     return this.#addresses
   }
 
@@ -80,21 +82,21 @@ export class Detours {
   /** Called when the peer at this address has responded to a request. */
   onResponse(peer: Address): void {
     this.#responders.set(this.#addresses.sendAddressOf(peer), true)
-    // A peer that responds at this address is not missing, even if no datagram reaches it.
+    // A peer that responds at this address counts as reached, even if no datagram gets there.
     this.#addresses.onAnswer(peer)
   }
 
   /**
-   * Called when a check, a send or a connection to a peer has failed. If the peer is missing now, the node looks for
+   * Called when a check, a send or a connection to a peer has failed. If the peer is `NeverReached` now, the node looks for
    * another address. For example, the peer may have responded to a request at a seed address.
    */
-  onUnreachable(peer: Address, evidence?: Omit<Missing, "_tag">): void {
+  onUnreachable(peer: Address, evidence?: Omit<NeverReached, "_tag">): void {
     const knownProblem = this.#problemOfAddress(peer)
     this.#addresses.onUnreachable(peer, evidence)
-    if (!this.#addresses.isMissing(peer)) return
+    if (!this.#addresses.isNeverReached(peer)) return
     for (const address of this.#responders.keys()) this.#searchAt(address)
     const problem = this.#problemOfAddress(peer)
-    if (problem !== undefined && knownProblem === undefined) this.#warnIfStillMissing(peer, problem)
+    if (problem !== undefined && knownProblem === undefined) this.#warnIfStillNeverReached(peer, problem)
   }
 
   /**
@@ -102,8 +104,9 @@ export class Detours {
    * own firewall denies UDP. In the second case connections still work, so the node checks the path, as for a lost ping.
    */
   onSendFailed(peer: Address, sendProblem: string): void {
-    // The link layer tests the advertised address during a detour. A failure of that probe must not end the detour.
-    if (this.#addresses.hasDetour(peer)) return
+    // The link layer tests the advertised address while it sends to the observed one. A failure of that probe must not
+    // make the node give up the observed address.
+    if (this.#addresses.usesObservedAddress(peer)) return
     this.onUnreachable(peer, { sendProblem })
     this.#dependencies.checkPath(peer)
   }
@@ -118,15 +121,15 @@ export class Detours {
     this.#addresses.onSourceLost(source)
   }
 
-  /** Sends to the advertised address of a peer again. Returns false if the peer had no detour. */
-  endDetour(peer: Address): boolean {
-    const hadDetour = this.#addresses.recordOf(peer)._tag === "Detour"
-    this.#addresses.onDetourEnd(peer)
-    return hadDetour
+  /** Sends to the advertised address of a peer again. Returns false if the node was not using an observed address. */
+  returnToAdvertised(peer: Address): boolean {
+    const wasUsingObserved = this.#addresses.recordOf(peer)._tag === "UsesObserved"
+    this.#addresses.onReturnToAdvertised(peer)
+    return wasUsingObserved
   }
 
   // ---------------------------------------------------------------------------
-  // asking sources
+  // address queries
   // ---------------------------------------------------------------------------
 
   /** Finds out whether the source of a datagram belongs to a member. `../inbound.ts` keeps the message until then. */
@@ -134,16 +137,16 @@ export class Detours {
     const { context, limits } = this.#dependencies
     if (!this.#addresses.isUnexplained(origin.source)) return
     const largestNonce = 0xffff_ffff
-    const maxQuestionSize = headerSize + encodeMessage(probeFrom(context.address, largestNonce)).length
-    if (limits.takeQuestion(origin, maxQuestionSize, context.now)) this.#ask(origin.source)
+    const maxQuerySize = headerSize + encodeMessage(probeFrom(context.address, largestNonce)).length
+    if (limits.takeAddressQuery(origin, maxQuerySize, context.now)) this.#ask(origin.source)
   }
 
-  /** Asks a source if it could belong to a missing peer. */
+  /** Asks a source if it could belong to a never-reached peer. */
   #searchAt(source: Address): void {
     const { context, limits } = this.#dependencies
     const addresses = this.#addresses
-    const mayBeMissingPeer = addresses.isAnyMissing && addresses.isUnexplained(source) && !this.#isMember(source)
-    if (mayBeMissingPeer && limits.takeSearchQuestion(source, context.now)) this.#ask(source)
+    const mayBeNeverReachedPeer = addresses.isAnyNeverReached && addresses.isUnexplained(source) && !this.#isMember(source)
+    if (mayBeNeverReachedPeer && limits.takeSearchQuery(source, context.now)) this.#ask(source)
   }
 
   /** Asks a source which address it advertises. */
@@ -157,20 +160,20 @@ export class Detours {
 
   #onAddressReply(peer: Address, source: Address): void {
     const record = this.#addresses.recordOf(peer)
-    if (record._tag === "Missing") this.#startDetour(peer, source, record)
+    if (record._tag === "NeverReached") this.#switchToObserved(peer, source, record)
     else if (source !== peer && this.#isMember(peer)) this.#dependencies.checkPath(peer)
   }
 
-  #startDetour(peer: Address, source: Address, { sendProblem }: Missing): void {
-    const { context, onDetourStart } = this.#dependencies
+  #switchToObserved(peer: Address, source: Address, { sendProblem }: NeverReached): void {
+    const { context, onSwitchToObserved } = this.#dependencies
     this.#addresses.onAddressReply(peer, source)
-    onDetourStart(peer)
+    onSwitchToObserved(peer)
     const reason = sendProblem === undefined ? "" : ` (${sendProblem})`
     context.warn(
-      "detour",
+      "observed address",
       `${this.#describeAdvertising(peer)}, which this node cannot reach${reason}. The node answers at ${source}, so ` +
         `this node sends to ${source} instead. ${remedy}`,
-      { ...this.#wrongAddress(peer, () => this.#addresses.hasDetour(peer)), severity: "Warning" }
+      { ...this.#wrongAddress(peer, () => this.#addresses.usesObservedAddress(peer)), severity: "Warning" }
     )
   }
 
@@ -219,24 +222,24 @@ export class Detours {
   // ---------------------------------------------------------------------------
 
   /**
-   * Returns why the transport cannot send to a missing peer, but only if a connection has failed too. A failed send alone
-   * does not show that the address is wrong.
+   * Returns why the transport cannot send to a never-reached peer, but only if a connection has failed too. A failed
+   * send alone does not show that the address is wrong.
    */
   #problemOfAddress(peer: Address): string | undefined {
     const record = this.#addresses.recordOf(peer)
-    return record._tag === "Missing" && record.hasConnectionFailed === true ? record.sendProblem : undefined
+    return record._tag === "NeverReached" && record.hasConnectionFailed === true ? record.sendProblem : undefined
   }
 
-  /** Warns after `searchTime` that the transport cannot send to a peer, unless the node has found a detour. */
-  #warnIfStillMissing(peer: Address, sendProblem: string): void {
+  /** Warns after `searchTime` that the transport cannot send to a peer, unless the node has found its observed address. */
+  #warnIfStillNeverReached(peer: Address, sendProblem: string): void {
     const { context } = this.#dependencies
     context.setTimer(searchTime, () => {
-      if (!this.#addresses.isMissing(peer)) return
+      if (!this.#addresses.isNeverReached(peer)) return
       context.warn(
         "refused",
         `${this.#describeAdvertising(peer)}, which this node cannot reach (${sendProblem}): messages reach it only ` +
           `through other members. ${remedy}`,
-        this.#wrongAddress(peer, () => this.#addresses.isMissing(peer))
+        this.#wrongAddress(peer, () => this.#addresses.isNeverReached(peer))
       )
     })
   }
