@@ -132,7 +132,7 @@ describe("an unknown peer that does not answer a ping", () => {
     node.context.advance(10_000)
 
     assert.strictEqual(node.bytesTo(outside), headerSize + ping.length)
-    assert.isFalse(node.link.paths().isCut(outside))
+    assert.isFalse(node.link.paths().isUnreachable(outside))
   })
 })
 
@@ -163,7 +163,7 @@ describe("during a flood of datagrams with forged sources", () => {
     const ack = node.ackOfProbeTo(member.address)
 
     flood(node, 20_000)
-    assert.isTrue(paths.isCut(member.address))
+    assert.isTrue(paths.isUnreachable(member.address))
     node.receive(member.address, member, ack)
 
     assert.strictEqual(paths.limit(member.address), Infinity)
@@ -179,6 +179,6 @@ describe("during a flood of datagrams with forged sources", () => {
     flood(node, 28_000)
     node.receive(member.address, member, ack)
 
-    assert.isTrue(paths.isCut(member.address))
+    assert.isTrue(paths.isUnreachable(member.address))
   })
 })

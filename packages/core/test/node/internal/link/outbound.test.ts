@@ -22,11 +22,11 @@ describe("the way of a message", () => {
     namesOtherMember: false,
     isAlone: false,
     pathLimit: Infinity,
-    isPathCut: false
+    isPathUnreachable: false
   }
   const datagram: Way = { _tag: "Datagram", isAlone: false }
   const connection = (name?: string): Way => ({ _tag: "Connection", name })
-  const cut = { pathLimit: 0, isPathCut: true }
+  const unreachable = { pathLimit: 0, isPathUnreachable: true }
 
   it.each<[string, Partial<Facts>, Way]>([
     ["a normal message shares a datagram", {}, datagram],
@@ -51,14 +51,14 @@ describe("the way of a message", () => {
     ],
     [
       "a message for an earlier member at the address never opens a connection",
-      { name: "old", namesOtherMember: true, ...cut },
+      { name: "old", namesOtherMember: true, ...unreachable },
       { _tag: "DatagramForOtherMember" }
     ],
     ["an answer goes to whoever has asked", { name: "old", namesOtherMember: true, origin: inDatagram() }, datagram],
     ["a datagram may be as large as the limit of the path", { pathLimit: headerSize + 500 }, datagram],
     ["a larger message takes a connection", { pathLimit: headerSize + 499, name: "n1" }, connection("n1")],
     ["all messages take a connection if UDP is blocked", { pathLimit: 0, isAlone: true }, connection()],
-    ["both ways are tried if nothing reaches the peer", cut, { _tag: "ConnectionAndDatagram", isAlone: false }]
+    ["both ways are tried if nothing reaches the peer", unreachable, { _tag: "ConnectionAndDatagram", isAlone: false }]
   ])("%s", (_title, facts, expected) => assert.deepStrictEqual(chooseWay({ ...normal, ...facts }), expected))
 })
 
@@ -68,7 +68,7 @@ describe("Outbound", () => {
     readonly member?: string | undefined
     readonly origin?: Origin
     readonly pathLimit?: number
-    readonly isCut?: boolean
+    readonly isUnreachable?: boolean
     readonly isEssential?: boolean
     /** Whether the protocol gives no message a special treatment, like the protocol of a user. */
     readonly listsNoTags?: boolean
@@ -95,7 +95,7 @@ describe("Outbound", () => {
       limits: new AmplificationLimits(),
       paths: () => ({
         limit: () => given.pathLimit ?? Infinity,
-        isCut: () => given.isCut === true,
+        isUnreachable: () => given.isUnreachable === true,
         onPingSent: () => events.push("ping")
       }),
       outbox: {
@@ -138,7 +138,7 @@ describe("Outbound", () => {
       ["1 alone to member"]
     ],
     ["takes a connection if datagrams get lost", { pathLimit: 0 }, ["Ping", "n1"], ["1 connection to n1"]],
-    ["tries both ways", { pathLimit: 0, isCut: true }, ["News"], ["1 connection to member", "1 shared"]]
+    ["tries both ways", { pathLimit: 0, isUnreachable: true }, ["News"], ["1 connection to member", "1 shared"]]
   ])("%s", (_title, given, message, expected) => {
     assert.sameMembers(make(given).send(...message).split(", "), ["counted", ...expected])
   })

@@ -16,7 +16,7 @@
 import type { Address } from "../../../../Address.ts"
 import { RecentMap } from "../../../../internal/collections/recentMap.ts"
 import type { Traffic } from "../routes.ts"
-import { safeSize } from "./path.ts"
+import { baseMtu } from "./path.ts"
 import type { ReadonlyPeerAddresses } from "./peerAddresses.ts"
 import type { Size } from "./probes.ts"
 
@@ -74,7 +74,7 @@ export class UnansweredPings {
     const ping = this.#waiting.get(to)
     if (ping === undefined) return
     ping.datagrams++
-    if (size > safeSize) ping.largeSize = Math.max(ping.largeSize ?? size, size)
+    if (size > baseMtu) ping.largeSize = Math.max(ping.largeSize ?? size, size)
   }
 
   onMessageReceived(from: Address, protocolName: string): void {

@@ -8,7 +8,7 @@ import {
   connectionPause,
   minSmallAcks,
   Path,
-  safeSize,
+  baseMtu,
   smallerSize
 } from "../../../../../src/node/internal/link/paths/path.ts"
 import type { OnAck, Size } from "../../../../../src/node/internal/link/paths/probes.ts"
@@ -113,7 +113,7 @@ const inOrder = (...events: ReadonlyArray<Event>): Event => (fixture) => events.
 const ack: Event = (fixture) => fixture.ack()
 const lose: Event = (fixture) => fixture.lose()
 const wait = (millis: number): Event => (fixture) => fixture.advance(millis)
-const doubt = (size: Size): Event => ({ path }) => path.onPossibleLoss(size)
+const possibleLoss = (size: Size): Event => ({ path }) => path.onPossibleLoss(size)
 const arrive = (size: Size): Event => ({ path }) => path.recordArrival(size)
 const sendWithProbe = (size: number): Event => ({ path }) => path.startCheckInDatagram(size)
 const message: Event = ({ path }) => path.onMessageReceived()
@@ -125,7 +125,7 @@ const switchToObserved: Event = ({ path }) => path.onSwitchToObserved()
 const useObserved: Event = (fixture) => {
   fixture.usesObservedAddress = true
 }
-const becomePatient: Event = ({ lateAck }) => lateAck.renew()
+const extendTimeout: Event = ({ lateAck }) => lateAck.renew()
 
 /** Acknowledges the small probes of a thorough check of a large size, but none of its large probes. */
 const ackSmallProbes = (count: number): Event => (fixture) => {
@@ -135,12 +135,12 @@ const ackSmallProbes = (count: number): Event => (fixture) => {
 
 // The events that lead to each state. In `searching`, the smallest size is being checked. In `limited`, the lost size is.
 const open = inOrder()
-const searching = inOrder(doubt(fullSize), ack, lose)
+const searching = inOrder(possibleLoss(fullSize), ack, lose)
 const limited = inOrder(searching, ack, ack)
-const cut = inOrder(doubt("Smallest"), lose)
-const blocked = inOrder(cut, frameOnOwnConnection)
+const unreachable = inOrder(possibleLoss("Smallest"), lose)
+const tcpFallback = inOrder(unreachable, frameOnOwnConnection)
 const limitedAndIdle = inOrder(limited, lose, ack)
-const blockedAndIdle = inOrder(blocked, lose)
+const tcpFallbackAndIdle = inOrder(tcpFallback, lose)
 
 /** Acknowledges the last probe of a large size. In a thorough check, a small probe follows each large one. */
 const ackLarge: Event = (fixture) => fixture.ack(fixture.probes.findLast(({ size }) => size !== "Smallest"))
@@ -154,114 +154,114 @@ const after = (...events: ReadonlyArray<Event>): Fixture => {
 describe("the state of a path", () => {
   it.each<[string, ReadonlyArray<Event>, string]>([
     ["all datagrams are used at first", [open], "Open Infinity"],
-    ["a doubt that proves wrong changes nothing", [doubt(fullSize), ack, ack, wait(10_000)], "Open Infinity"],
-    ["only safe sizes are used after a large one is lost", [searching], `Searching ${safeSize}`],
+    ["a possible loss that no check confirms changes nothing", [possibleLoss(fullSize), ack, ack, wait(10_000)], "Open Infinity"],
+    ["only the base MTU is used after a large one is lost", [searching], `Searching ${baseMtu}`],
     ["the limit is the first size that arrives", [limited], `Limited ${limit}`],
     ["the search goes on below a further lost size", [searching, ack, lose, ack, ack], `Limited ${smallerSize(limit)}`],
-    ["the search ends at the safe size", [doubt(safeSize + 1), ack, lose, ack], `Limited ${safeSize}`],
+    ["the search ends at the base MTU", [possibleLoss(baseMtu + 1), ack, lose, ack], `Limited ${baseMtu}`],
     [
       "the search does not trust a size that has arrived before it",
       [arrive(1100), searching, ack],
-      `Searching ${safeSize}`
+      `Searching ${baseMtu}`
     ],
-    ["nor a size that seems to arrive during it", [searching, arrive(1100), ack], `Searching ${safeSize}`],
+    ["nor a size that seems to arrive during it", [searching, arrive(1100), ack], `Searching ${baseMtu}`],
     ["a small probe does not lift the limit", [limitedAndIdle], `Limited ${limit}`],
     ["a large probe lifts the limit", [limited, ackLarge], "Open Infinity"],
     ["a probe within the limit does not lift it", [limitedAndIdle, sendWithProbe(limit), ack], `Limited ${limit}`],
     [
       "a loss within the limit starts a new search",
       [limitedAndIdle, sendWithProbe(limit), lose],
-      `Searching ${safeSize}`
+      `Searching ${baseMtu}`
     ],
     ["a loss above the limit does not", [limited, lose], `Limited ${limit}`],
-    ["the path is cut if the smallest size is lost", [cut], "Cut 0"],
-    ["that also holds during a search", [searching, lose], "Cut 0"],
-    ["that also holds with a limit", [limited, lose, lose], "Cut 0"],
-    ["an observed address that fails is given up first", [useObserved, cut], "Open Infinity"],
-    ["the advertised address is then checked", [useObserved, cut, lose], "Cut 0"],
-    ["a cut path stays cut while its checks fail", [cut, wait(checkPause.first), sendFrame, lose], "Cut 0"],
-    ["even a late ack opens a cut path", [cut, ack], "Open Infinity"],
-    ["a frame over a connection shows that only UDP is blocked", [blockedAndIdle, frameOnOwnConnection], "Blocked 0"],
+    ["the path is unreachable if the smallest size is lost", [unreachable], "Unreachable 0"],
+    ["that also holds during a search", [searching, lose], "Unreachable 0"],
+    ["that also holds with a limit", [limited, lose, lose], "Unreachable 0"],
+    ["an observed address that fails is given up first", [useObserved, unreachable], "Open Infinity"],
+    ["the advertised address is then checked", [useObserved, unreachable, lose], "Unreachable 0"],
+    ["an unreachable path stays unreachable while its checks fail", [unreachable, wait(checkPause.first), sendFrame, lose], "Unreachable 0"],
+    ["even a late ack opens an unreachable path", [unreachable, ack], "Open Infinity"],
+    ["a frame over a connection shows that only UDP is blocked", [tcpFallbackAndIdle, frameOnOwnConnection], "TcpFallback 0"],
     ["such a frame says nothing about a path that works", [limitedAndIdle, frameOnOwnConnection], `Limited ${limit}`],
     ["the switch to an observed address can come before the first check", [switchToObserved], "Open Infinity"],
-    ["an ack ends the block", [blocked, ack], "Open Infinity"],
-    ["the ack of an earlier check does not", [blocked, (fixture) => fixture.ack(fixture.probes[0])], "Blocked 0"],
+    ["an ack ends the TCP fallback", [tcpFallback, ack], "Open Infinity"],
+    ["the ack of an earlier check does not", [tcpFallback, (fixture) => fixture.ack(fixture.probes[0])], "TcpFallback 0"],
     ["datagrams are used again if a connection fails during a search", [searching, connectionFails], "Open Infinity"],
     ["or with a limit", [limited, connectionFails], "Open Infinity"],
-    ["or on a cut path, so that a crash is detected", [cut, connectionFails], "Open Infinity"],
-    ["or on a blocked path", [blocked, connectionFails], "Open Infinity"],
-    ["but not while the peer's own connection works", [cut, frameOnPeersConnection, connectionFails], "Blocked 0"],
+    ["or on an unreachable path, so that a crash is detected", [unreachable, connectionFails], "Open Infinity"],
+    ["or during the TCP fallback", [tcpFallback, connectionFails], "Open Infinity"],
+    ["but not while the peer's own connection works", [unreachable, frameOnPeersConnection, connectionFails], "TcpFallback 0"],
     [
       "an observed address begins with datagrams, and with no check of the old address",
-      [blocked, switchToObserved, lose],
+      [tcpFallback, switchToObserved, lose],
       "Open Infinity"
     ]
   ])("%s", (_title, events, expected) => assert.strictEqual(after(...events).state, expected))
 })
 
 describe("the next check of a path", () => {
-  const smallest = doubt("Smallest")
-  const cutAndFailed = inOrder(cut, connectionFails)
-  const failedTwice = inOrder(cutAndFailed, wait(connectionPause.first), cutAndFailed)
+  const smallest = possibleLoss("Smallest")
+  const unreachableAndFailed = inOrder(unreachable, connectionFails)
+  const failedTwice = inOrder(unreachableAndFailed, wait(connectionPause.first), unreachableAndFailed)
 
   it.each<[string, Event, Event, Size | undefined]>([
-    ["tests the smallest size first", open, doubt(fullSize), "Smallest"],
-    ["then tests the largest doubted size", inOrder(doubt(900), doubt(1200), doubt(600), smallest), ack, 1200],
-    ["tests that size only once", inOrder(doubt(1200), ack, ack, smallest), ack, undefined],
-    ["needs no large size if none is in doubt", smallest, ack, undefined],
-    ["skips a size that has recently arrived", inOrder(arrive(1200), doubt(1200)), ack, undefined],
-    ["tests a size above that one", inOrder(arrive(1200), doubt(1201)), ack, 1201],
-    ["tests a size that has arrived long ago", inOrder(arrive(1200), wait(validity), doubt(1200)), ack, 1200],
+    ["tests the smallest size first", open, possibleLoss(fullSize), "Smallest"],
+    ["then tests the largest size that may be lost", inOrder(possibleLoss(900), possibleLoss(1200), possibleLoss(600), smallest), ack, 1200],
+    ["tests that size only once", inOrder(possibleLoss(1200), ack, ack, smallest), ack, undefined],
+    ["needs no large size if none may be lost", smallest, ack, undefined],
+    ["skips a size that has recently arrived", inOrder(arrive(1200), possibleLoss(1200)), ack, undefined],
+    ["tests a size above that one", inOrder(arrive(1200), possibleLoss(1201)), ack, 1201],
+    ["tests a size that has arrived long ago", inOrder(arrive(1200), wait(validity), possibleLoss(1200)), ack, 1200],
     [
       "tests that size even if smaller ones have arrived since",
-      inOrder(arrive(1200), wait(validity - 1000), arrive(300), arrive("Smallest"), wait(1000), doubt(1200)),
+      inOrder(arrive(1200), wait(validity - 1000), arrive(300), arrive("Smallest"), wait(1000), possibleLoss(1200)),
       ack,
       1200
     ],
-    ["tests a doubted size within a limit", inOrder(limitedAndIdle, wait(validity), doubt(limit)), ack, limit],
-    ["tests no doubted size above a limit", inOrder(limitedAndIdle, wait(validity), doubt(limit + 1)), ack, undefined],
-    ["trusts a safe size", doubt(safeSize), ack, undefined],
+    ["tests a possibly lost size within a limit", inOrder(limitedAndIdle, wait(validity), possibleLoss(limit)), ack, limit],
+    ["tests no possibly lost size above a limit", inOrder(limitedAndIdle, wait(validity), possibleLoss(limit + 1)), ack, undefined],
+    ["trusts the base MTU", possibleLoss(baseMtu), ack, undefined],
     ["does not begin while another one runs", smallest, smallest, undefined],
     ["nor does it during a search", searching, smallest, undefined],
     ["begins at once if a path with a limit loses a ping", limitedAndIdle, smallest, "Smallest"],
-    ["is not needed for a lost ping on a blocked path", inOrder(blockedAndIdle, wait(validity)), smallest, undefined],
+    ["is not needed for a lost ping during the TCP fallback", inOrder(tcpFallbackAndIdle, wait(validity)), smallest, undefined],
     ["follows a frame on the peer's own connection", open, frameOnPeersConnection, "Smallest"],
     ["does not follow it if datagrams arrive", arrive("Smallest"), frameOnPeersConnection, undefined],
     ["does not follow a frame on this node's connection", open, frameOnOwnConnection, undefined],
     ["is not needed if an open path answers over a connection", open, sendFrame, undefined],
     ["tries the full size again after a pause", inOrder(limitedAndIdle, wait(checkPause.first)), sendFrame, fullSize],
     ["does not try it before", inOrder(limitedAndIdle, wait(checkPause.first - 1)), sendFrame, undefined],
-    ["tries a cut path again after a pause", inOrder(cut, wait(checkPause.first)), sendFrame, "Smallest"],
-    ["does not try a cut path before", inOrder(cut, wait(checkPause.first - 1)), sendFrame, undefined],
+    ["tries an unreachable path again after a pause", inOrder(unreachable, wait(checkPause.first)), sendFrame, "Smallest"],
+    ["does not try an unreachable path before", inOrder(unreachable, wait(checkPause.first - 1)), sendFrame, undefined],
     [
       "pauses again if that fails",
-      inOrder(cut, wait(checkPause.first), sendFrame, lose, wait(2 * checkPause.first - 1)),
+      inOrder(unreachable, wait(checkPause.first), sendFrame, lose, wait(2 * checkPause.first - 1)),
       sendFrame,
       undefined
     ],
     [
       "waits twice as long after the second failure",
-      inOrder(blockedAndIdle, wait(2 * checkPause.first - 1)),
+      inOrder(tcpFallbackAndIdle, wait(2 * checkPause.first - 1)),
       sendFrame,
       undefined
     ],
-    ["then tries a blocked path again", inOrder(blockedAndIdle, wait(2 * checkPause.first)), sendFrame, "Smallest"],
-    ["does not wait if a cut peer sends a message", inOrder(cut, message), sendFrame, "Smallest"],
-    ["still waits if a blocked peer sends one", inOrder(blockedAndIdle, message), sendFrame, undefined],
+    ["then tries datagrams again during the TCP fallback", inOrder(tcpFallbackAndIdle, wait(2 * checkPause.first)), sendFrame, "Smallest"],
+    ["does not wait if an unreachable peer sends a message", inOrder(unreachable, message), sendFrame, "Smallest"],
+    ["still waits if the peer sends one during the TCP fallback", inOrder(tcpFallbackAndIdle, message), sendFrame, undefined],
     [
       "pauses after a connection has failed too",
-      inOrder(cutAndFailed, wait(connectionPause.first - 1)),
+      inOrder(unreachableAndFailed, wait(connectionPause.first - 1)),
       smallest,
       undefined
     ],
-    ["ends that pause", inOrder(cutAndFailed, wait(connectionPause.first)), smallest, "Smallest"],
+    ["ends that pause", inOrder(unreachableAndFailed, wait(connectionPause.first)), smallest, "Smallest"],
     ["doubles that pause", inOrder(failedTwice, wait(2 * connectionPause.first - 1)), smallest, undefined],
     ["does not pause once the peer is back", inOrder(failedTwice, message), smallest, "Smallest"],
     ["does not pause for a failed connection of an open path", connectionFails, smallest, "Smallest"]
   ])("%s", (_title, history, event, expected) => assert.strictEqual(after(history).checkAfter(event), expected))
 
   it("comes at least once a minute, however long UDP has been blocked", () => {
-    const fixture = after(blockedAndIdle)
+    const fixture = after(tcpFallbackAndIdle)
     for (let count = 0; count < 40; count++) {
       fixture.advance(checkPause.last)
       assert.strictEqual(fixture.checkAfter(sendFrame), "Smallest")
@@ -276,7 +276,7 @@ describe("the next check of a path", () => {
     ["no size that has recently arrived", arrive(size), false],
     ["a size that has arrived long ago", inOrder(arrive(size), wait(validity)), true],
     ["no size while a check runs", smallest, false],
-    ["a size that has arrived before a cut", inOrder(arrive(size), cut, ack), true],
+    ["a size that has arrived before the path was unreachable", inOrder(arrive(size), unreachable, ack), true],
     ["a size that has arrived before the switch to an observed address", inOrder(arrive(size), switchToObserved), true],
     [
       "a size that has arrived before a search",
@@ -289,7 +289,7 @@ describe("the next check of a path", () => {
       inOrder(limitedAndIdle, wait(checkPause.last), sendFrame, lose, ack),
       true
     ],
-    ["no size above a limit", inOrder(doubt(safeSize + 1), ack, lose, ack, lose, ack, wait(validity)), false]
+    ["no size above a limit", inOrder(possibleLoss(baseMtu + 1), ack, lose, ack, lose, ack, wait(validity)), false]
   ])("rides along with a large datagram for %s", (_title, history, expected) => {
     assert.strictEqual(after(history).path.needsCheck(size), expected)
   })
@@ -299,7 +299,7 @@ describe("the next check of a path", () => {
     const probe = fixture.path.startCheckInDatagram(1000)!
     assert.isEmpty(fixture.probes)
     fixture.lose()
-    assert.strictEqual(fixture.state, `Searching ${safeSize}`)
+    assert.strictEqual(fixture.state, `Searching ${baseMtu}`)
     assert.isDefined(new Fixture().path.startCheckInDatagram(fullSize - probe.length))
   })
 
@@ -317,10 +317,10 @@ describe("the next check of a path", () => {
 
 describe("a path starts the search for another address of its peer", () => {
   it.each<[string, ReadonlyArray<Event>, ReadonlyArray<string>]>([
-    ["if it stays cut", [cut, wait(checkTime)], ["check"]],
-    ["not if a connection reaches the peer", [blocked, wait(checkTime)], []],
-    ["if a connection fails too", [blocked, connectionFails], ["connection"]],
-    ["until a check is acknowledged", [cut, wait(checkTime), ack], []]
+    ["if it stays unreachable", [unreachable, wait(checkTime)], ["check"]],
+    ["not if a connection reaches the peer", [tcpFallback, wait(checkTime)], []],
+    ["if a connection fails too", [tcpFallback, connectionFails], ["connection"]],
+    ["until a check is acknowledged", [unreachable, wait(checkTime), ack], []]
   ])("%s", (_title, events, expected) => assert.deepStrictEqual(after(...events).missed, expected))
 })
 
@@ -330,16 +330,16 @@ describe("a path warns", () => {
   it.each<[string, ReadonlyArray<Event>, RegExp]>([
     [
       "of a firewall after a thorough check",
-      [blockedAndIdle],
+      [tcpFallbackAndIdle],
       /^no datagram gets to n1 at 10.0.0.2:7946 .* UDP port 7946[^|]*$/
     ],
-    ["only once", [blockedAndIdle, wait(checkPause.last), sendFrame, lose], /^[^|]+$/],
+    ["only once", [tcpFallbackAndIdle, wait(checkPause.last), sendFrame, lose], /^[^|]+$/],
     ["only once of a limit", [reportedLimit, ack, wait(checkPause.last), sendFrame, lose], /^[^|]+$/],
-    ["not while the peer may have crashed", [cut, wait(checkPause.first), sendFrame, lose], /^$/],
-    ["not while acks may only be late", [blocked, becomePatient, wait(10_000)], /^$/],
+    ["not while the peer may have crashed", [unreachable, wait(checkPause.first), sendFrame, lose], /^$/],
+    ["not while acks may only be late", [tcpFallback, extendTimeout, wait(10_000)], /^$/],
     ["not after a check that began while acks were late", [
-      cut,
-      becomePatient,
+      unreachable,
+      extendTimeout,
       wait(validity - 1000),
       frameOnOwnConnection,
       lose
@@ -350,12 +350,12 @@ describe("a path warns", () => {
       new RegExp(`^datagrams of more than ${limit} bytes .* MTU`)
     ],
     ["not of a limit if loss could explain that", [limited, ackSmallProbes(minSmallAcks / 2), lose], /^$/],
-    ["and says when datagrams arrive again", [blockedAndIdle, ack], /\|datagrams reach n1 at 10.0.0.2:7946 again$/],
-    ["but says nothing after a fault without a warning", [blocked, ack, cut, ack], /^$/]
+    ["and says when datagrams arrive again", [tcpFallbackAndIdle, ack], /\|datagrams reach n1 at 10.0.0.2:7946 again$/],
+    ["but says nothing after a fault without a warning", [tcpFallback, ack, unreachable, ack], /^$/]
   ])("%s", (_title, events, expected) => assert.match(after(...events).logs.join("|"), expected))
 
   it.each<[string, Event, string]>([
-    ["a block", blockedAndIdle, "BlockedUdp"],
+    ["the TCP fallback", tcpFallbackAndIdle, "BlockedUdp"],
     ["a limit", reportedLimit, "SmallDatagrams"]
   ])(
     "of %s with a problem that lasts as long as the state and the member",
@@ -375,12 +375,12 @@ describe("a path warns", () => {
   it("with the address alone if no live member is there", () => {
     const fixture = new Fixture()
     fixture.isMember = false
-    blockedAndIdle(fixture)
+    tcpFallbackAndIdle(fixture)
     assert.include(fixture.logs[0], `gets to ${peer} and back`)
   })
 
   it("without a word about ports or the MTU if the transport is a channel", () => {
-    for (const history of [blockedAndIdle, reportedLimit]) {
+    for (const history of [tcpFallbackAndIdle, reportedLimit]) {
       const fixture = new Fixture(true)
       history(fixture)
       assert.include(fixture.logs[0], "channel")

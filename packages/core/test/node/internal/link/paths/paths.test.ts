@@ -177,9 +177,9 @@ describe("Paths", () => {
     network.mtu = 0
     network.silence()
     network.sendOverConnection()
-    assert.isFalse(network.paths.isCautious)
+    assert.isFalse(network.paths.checksAllPaths)
     network.advance(1500)
-    assert.isTrue(network.paths.isCautious)
+    assert.isTrue(network.paths.checksAllPaths)
     assert.match(network.logs[0]!, /A firewall may block UDP.*may lack CPU time/)
   })
 
@@ -229,7 +229,7 @@ describe("Paths", () => {
     const network = new Network()
     network.mtu = 0
     network.silence()
-    assert.isTrue(network.paths.isCut(peer))
+    assert.isTrue(network.paths.isUnreachable(peer))
 
     network.mtu = maxSize
     network.paths.onMessageReceived(peer, true, detector.name)
