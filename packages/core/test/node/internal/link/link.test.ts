@@ -9,7 +9,7 @@ import { Counters } from "../../../../src/node/internal/counters.ts"
 import { assemble, headerSize, senderHash } from "../../../../src/node/internal/frame.ts"
 import { type Link, makeLink } from "../../../../src/node/internal/link/link.ts"
 import { encodeMessage, Message as LinkMessage } from "../../../../src/node/internal/link/paths/messages.ts"
-import type { Endpoint, Traffic } from "../../../../src/node/internal/link/routes.ts"
+import type { AttachedProtocol, ProtocolOptions } from "../../../../src/node/internal/link/routes.ts"
 import type { Peer } from "../../../../src/node/Protocol.ts"
 import { Harness } from "../../../support/harness.ts"
 
@@ -77,15 +77,15 @@ class TestNode {
       const { chunks } = message as typeof Download.Type
       for (let count = 0; count < chunks; count++) link.outbound.send(downloads, sender.address, chunk)
     })
-    const pingTraffic: Traffic = { name: "pings", messages: Ping, accepts: "Anyone", probes: ["TestPing"] }
-    const pings = this.#attach(pingTraffic, (sender, ping) => link.outbound.send(pings, sender.address, ping))
+    const pingOptions: ProtocolOptions = { name: "pings", messages: Ping, accepts: "Anyone", probes: ["TestPing"] }
+    const pings = this.#attach(pingOptions, (sender, ping) => link.outbound.send(pings, sender.address, ping))
   }
 
-  #attach(protocol: Traffic, receive: Endpoint["receive"]): Endpoint {
+  #attach(protocol: ProtocolOptions, receive: AttachedProtocol["receive"]): AttachedProtocol {
     const { decode } = codecOf(protocol.messages)
-    const endpoint = { protocol, isRunning: true, backlog: 0, receive, decode, call: constUndefined }
-    this.link.routes.add(endpoint)
-    return endpoint
+    const attached = { protocol, isRunning: true, backlog: 0, receive, decode, call: constUndefined }
+    this.link.routes.add(attached)
+    return attached
   }
 
   /** Delivers a datagram whose header names `sender`, and sends what the node has queued. */

@@ -3,14 +3,14 @@ import type { Address } from "../../../../src/Address.ts"
 import { headerSize } from "../../../../src/node/internal/frame.ts"
 import { AmplificationLimits } from "../../../../src/node/internal/link/amplification.ts"
 import type { Origin } from "../../../../src/node/internal/link/answers.ts"
-import { chooseWay, type Facts, Outbound, type Way } from "../../../../src/node/internal/link/outbound.ts"
-import type { Traffic } from "../../../../src/node/internal/link/routes.ts"
+import { chooseSendMode, type Facts, Outbound, type SendMode } from "../../../../src/node/internal/link/outbound.ts"
+import type { ProtocolOptions } from "../../../../src/node/internal/link/routes.ts"
 
 const address = "10.0.0.2:7946" as Address
 const overConnection: Origin = { _tag: "Connection", address, id: "sender", isOpener: false }
 const inDatagram = (): Origin => ({ _tag: "Datagram", source: address, address, senderHash: 1, unansweredBytes: 40 })
 
-describe("the way of a message", () => {
+describe("the send mode of a message", () => {
   const normal: Facts = {
     size: 500,
     room: 1000,
@@ -24,11 +24,11 @@ describe("the way of a message", () => {
     pathLimit: Infinity,
     isPathUnreachable: false
   }
-  const datagram: Way = { _tag: "Datagram", isAlone: false }
-  const connection = (name?: string): Way => ({ _tag: "Connection", name })
+  const datagram: SendMode = { _tag: "Datagram", isAlone: false }
+  const connection = (name?: string): SendMode => ({ _tag: "Connection", name })
   const unreachable = { pathLimit: 0, isPathUnreachable: true }
 
-  it.each<[string, Partial<Facts>, Way]>([
+  it.each<[string, Partial<Facts>, SendMode]>([
     ["a normal message shares a datagram", {}, datagram],
     ["a message that must travel alone gets its own datagram", { isAlone: true }, { _tag: "Datagram", isAlone: true }],
     [
@@ -59,7 +59,7 @@ describe("the way of a message", () => {
     ["a larger message takes a connection", { pathLimit: headerSize + 499, name: "n1" }, connection("n1")],
     ["all messages take a connection if UDP is blocked", { pathLimit: 0, isAlone: true }, connection()],
     ["both ways are tried if nothing reaches the peer", unreachable, { _tag: "ConnectionAndDatagram", isAlone: false }]
-  ])("%s", (_title, facts, expected) => assert.deepStrictEqual(chooseWay({ ...normal, ...facts }), expected))
+  ])("%s", (_title, facts, expected) => assert.deepStrictEqual(chooseSendMode({ ...normal, ...facts }), expected))
 })
 
 describe("Outbound", () => {
@@ -109,12 +109,12 @@ describe("Outbound", () => {
       counters: { message: () => events.push("counted"), drop: (reason) => events.push(reason) }
     })
     const tags = given.listsNoTags === true ? {} : { alone: ["Verify"], challenges: ["Verify"], probes: ["Ping"] }
-    const protocol = { name: "test", ...tags, isEssential: given.isEssential } as unknown as Traffic
-    const endpoint = { protocol, backlog: 0 }
+    const protocol = { name: "test", ...tags, isEssential: given.isEssential } as unknown as ProtocolOptions
+    const attached = { protocol, backlog: 0 }
     const takeEvents = () => events.splice(0).join(", ")
     return {
       send: (_tag: string, name?: string) => {
-        outbound.send(endpoint, address, { _tag }, name)
+        outbound.send(attached, address, { _tag }, name)
         return takeEvents()
       },
       gossip: () => {

@@ -15,7 +15,7 @@
  */
 import type { Address } from "../../../../Address.ts"
 import { RecentMap } from "../../../../internal/collections/recentMap.ts"
-import type { Traffic } from "../routes.ts"
+import type { ProtocolOptions } from "../routes.ts"
 import { baseMtu } from "./path.ts"
 import type { ReadonlyPeerAddresses } from "./peerAddresses.ts"
 import type { Size } from "./probes.ts"
@@ -26,7 +26,7 @@ const answerTimeout = 400
 /** Maximum number of peers whose answers the node awaits. */
 const maxPeers = 4096
 
-export type PingingProtocol = Pick<Traffic, "name" | "repeatsProbes">
+export type PingingProtocol = Pick<ProtocolOptions, "name" | "repeatsProbes">
 
 interface Ping {
   readonly sentAt: number
