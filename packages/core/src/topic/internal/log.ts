@@ -6,7 +6,7 @@
  * a batch even if the rumors of other nodes have evicted it from the store. So a flood on one topic cannot evict the
  * messages of a quiet topic.
  */
-import { type Limits, maxStreamedSize } from "../../broadcast/protocol.ts"
+import { type Limits, maxBulkMessageSize } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
 import { IdMap } from "../../internal/collections/idMap.ts"
 import { RingBuffer } from "../../internal/collections/ringBuffer.ts"
@@ -34,7 +34,7 @@ const shareOf = (size: number, { maxBytes, maxRumors }: Limits): number => Math.
  * never pushes such a batch, and members fetch it at their own pace.
  */
 export const windowsOf = (size: number, limits: Limits): number =>
-  Math.max(Math.min(size, maxStreamedSize) / windowBytes, minWindowsInStore * shareOf(size, limits))
+  Math.max(Math.min(size, maxBulkMessageSize) / windowBytes, minWindowsInStore * shareOf(size, limits))
 
 export interface Entry {
   readonly number: number

@@ -10,7 +10,7 @@
  * This queue sends nothing and sets no timer, so `publish` can add a message to an open batch without a step of the
  * node. That makes a burst cheap. The queue survives a restart of the protocol after a defect.
  */
-import { maxStreamedSize } from "../../broadcast/protocol.ts"
+import { maxBulkMessageSize } from "../../broadcast/protocol.ts"
 import { lossMarker, maxHeaderSize } from "./batch.ts"
 
 /** Maximum number of messages that this node puts into a batch. */
@@ -36,11 +36,11 @@ export class OpenBatch {
   #bytes = 0
 
   /**
-   * @param maxBytes maximum total size of the messages. The batch also stays within `maxStreamedSize`, because peers
+   * @param maxBytes maximum total size of the messages. The batch also stays within `maxBulkMessageSize`, because peers
    * would have to request a larger one
    */
   constructor(maxBytes: number) {
-    this.#maxBytes = Math.min(maxBytes, maxStreamedSize - maxHeaderSize)
+    this.#maxBytes = Math.min(maxBytes, maxBulkMessageSize - maxHeaderSize)
   }
 
   hasRoomFor(message: Uint8Array): boolean {

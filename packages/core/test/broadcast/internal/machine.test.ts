@@ -463,7 +463,7 @@ describe("a node that stops", () => {
 })
 
 describe("messages that arrive by the wrong route", () => {
-  it("a message that arrives in a datagram instead of a stream is dropped and counted", () => {
+  it("a message that arrives in a datagram instead of over a connection is dropped and counted", () => {
     const { lab: network } = lab()
     const misplaced: ReadonlyArray<Message> = [
       { _tag: "PullRequest", ids: packIds([1]) },

@@ -18,7 +18,7 @@ import { logTo } from "../../support/logs.ts"
 class Alerts extends Topic.Service<Alerts>()("test/Alerts", { payload: Schema.String }) {}
 
 const protocols = { Swim: undefined, Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
-/** The second message does not fit into a datagram, so receivers request it over a stream. */
+/** The second message does not fit into a datagram, so receivers request it over a connection. */
 const texts = ["small", "x".repeat(5000)]
 
 const Sealed = SealedTransport.layer({ keys: Redacted.make(btoa("the cluster key".padEnd(32))) })
@@ -144,7 +144,7 @@ describe("a node that cannot be reached at its advertised address", () => {
       }))
   })
 
-  it("keeps a stable status, even if all its datagrams are lost and no peer can open a stream to it", () => {
+  it("keeps a stable status, even if all its datagrams are lost and no peer can open a connection to it", () => {
     Simulation.runSync({ nodes: 4, seed: 1, start: false, layer: Alerts.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.network.setNat(sim.nodes[2]!.address, { outside, reachable: false })

@@ -16,7 +16,7 @@ describe("batches", () => {
     for (const value of range(200)) node.publish(value)
     node.advance(0)
     assert.deepStrictEqual(node.received, [[0], range(200).slice(1)])
-    assert.deepStrictEqual(node.sent.map(({ isStreamed }) => isStreamed), [undefined, true])
+    assert.deepStrictEqual(node.sent.map(({ isBulk }) => isBulk), [undefined, true])
   })
 
   it("each batch fits into a datagram while a member has no connection", () => {

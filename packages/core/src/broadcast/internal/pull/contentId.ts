@@ -1,7 +1,7 @@
 /**
  * Calculates the ids of rumors that have large payloads.
  *
- * If a payload exceeds `maxStreamedSize` (60 KiB), the id of its rumor is a hash of the content. A node may receive
+ * If a payload exceeds `maxBulkMessageSize` (60 KiB), the id of its rumor is a hash of the content. A node may receive
  * such a payload in pieces, and from several peers. The id shows whether one of the pieces was wrong.
  */
 import { sha256 } from "@noble/hashes/sha2.js"
@@ -9,7 +9,7 @@ import * as Hex from "effect/encoding/Hex"
 import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import type { Cipher } from "../../../transport/Cipher.ts"
 import type { Rumor } from "../../Strategy.ts"
-import { maxStreamedSize } from "../messageSizes.ts"
+import { maxBulkMessageSize } from "../messageSizes.ts"
 
 export type Content = Pick<Rumor, "origin" | "payload" | "publishedAt" | "strategy" | "topic">
 
@@ -22,7 +22,7 @@ export const contentId = (
   cipher?: Cipher["Service"]
 ): number | undefined => {
   // a payload this small is never sent in pieces
-  if (payload.length <= maxStreamedSize) return undefined
+  if (payload.length <= maxBulkMessageSize) return undefined
   // spaces are unambiguous separators, because topic names and node names contain no white space
   const text = `${topic} ${origin} ${publishedAt} ${strategy} ${Hex.encode((cipher?.sha256 ?? sha256)(payload))}`
   const hash = new DataView(sha256(toUtf8(text)).buffer)

@@ -40,10 +40,10 @@ describe("rumors that do not fit into a datagram", () => {
     lab.connected.add(a)
     for (const size of [60 * 1024, 60 * 1024 + 1]) lab.publish(payload(size))
     const pushed = lab.sent.filter(({ message }) => message._tag === "Rumor")
-    assert.deepStrictEqual(pushed.map(({ isStreamed, to }) => [to, isStreamed]), [[a, true]])
+    assert.deepStrictEqual(pushed.map(({ isBulk, to }) => [to, isBulk]), [[a, true]])
   })
 
-  it("without a connection, a large rumor is announced, and is sent over a stream on request", () => {
+  it("without a connection, a large rumor is announced, and is sent over a connection on request", () => {
     const lab = new Lab()
     const id = lab.publish(payload(20_000))
     assert.deepStrictEqual(lab.messages("Rumor"), [])
@@ -77,7 +77,7 @@ describe("rumors that do not fit into a datagram", () => {
     lab.clear()
     lab.receive({ _tag: "IWant", ids: packIds([id]) }, a)
     assert.deepStrictEqual(lab.sent.map(({ message, to }) => [to, message._tag]), [[a, "IHave"]])
-    // the requester pulls it over a stream, and sends no further IWant
+    // the requester pulls it over a connection, and sends no further IWant
     const asker = new Lab({ index: 1 })
     asker.receive({ _tag: "IHave", ids: packIds([id]) }, b)
     asker.receive(large(id), b)

@@ -208,7 +208,7 @@ describe("a node that gets an IWant", () => {
     assert.deepStrictEqual([age, hops], [100, 3])
   })
 
-  it("sends at most 64 KiB in datagrams, and announces the other rumors, so that the peer pulls them over a stream", () => {
+  it("sends at most 64 KiB in datagrams, and announces the other rumors, so that the peer pulls them over a connection", () => {
     const lab = new Lab()
     const ids = Array.from({ length: 100 }, (_, index) => index)
     for (const id of ids) lab.receive(rumor(id, { payload: new Uint8Array(1000) }))

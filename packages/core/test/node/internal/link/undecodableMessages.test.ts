@@ -23,7 +23,7 @@ const undecodable: Message = { _tag: "test/Note", text: "too long" }
 const added: Message = { _tag: "test/Added" }
 
 /** The ways in which the newer node gets a message to the older one. */
-const ways = ["datagram", "request", "response", "stream"] as const
+const ways = ["datagram", "request", "response", "bulk message"] as const
 
 interface Traffic {
   readonly way: typeof ways[number]
@@ -47,7 +47,7 @@ const run = <E>(
     if (!isNewer && way === "response") context.request(address, readable, constVoid)
     if (isNewer && way === "request") context.request(address, message, constVoid)
     if (isNewer && way === "datagram") context.send(address, message)
-    if (isNewer && way === "stream") context.stream(address, message, { open: true })
+    if (isNewer && way === "bulk message") context.sendBulk(address, message, { open: true })
   }
   const protocol = (isNewer: boolean): Protocol.Protocol<Message> => ({
     name: "notes",

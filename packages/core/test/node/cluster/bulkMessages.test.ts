@@ -12,7 +12,7 @@ interface Pieces extends Machine<typeof Piece.Type> {
 }
 
 it.simulation(
-  "a streamed message above maxRequestSize does not break the connection for later ones",
+  "a bulk message above maxRequestSize does not break the connection for later ones",
   { nodes: 2, gossip: { maxRequestSize: 16 * 1024 } },
   (sim) =>
     Effect.gen(function*() {
@@ -21,11 +21,11 @@ it.simulation(
         node.attach<typeof Piece.Type, Pieces>({
           name: "pieces",
           messages: Schema.Union([Piece]),
-          make: ({ stream }) => ({
+          make: ({ sendBulk }) => ({
             start: constVoid,
             receive: (_sender, _message, _encoded, attachment?: Uint8Array) => sizes.push(attachment?.length),
             send: (size) =>
-              stream(sim.nodes[1]!.address, { _tag: "Piece" }, { open: true, attachment: new Uint8Array(size) })
+              sendBulk(sim.nodes[1]!.address, { _tag: "Piece" }, { open: true, attachment: new Uint8Array(size) })
           })
         })
       )
