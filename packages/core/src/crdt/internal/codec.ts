@@ -1,5 +1,5 @@
 /** The writer and the reader of CRDT states. Each state has exactly one encoding, and the reader rejects all others. */
-import { fromUtf8, Malformed, Reader, toText, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
+import { fromUtf8, Malformed, Reader, toBinaryString, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
 
 /** Maximum size of an encoded state in bytes. */
 export const maxStateSize = 1024 * 1024
@@ -29,9 +29,9 @@ const prefixLength = (a: Uint8Array, b: Uint8Array): number => {
 }
 
 export class StateWriter extends Writer {
-  /** Writes a length-prefixed string. The string must come from `toText`, which turns each byte into one character. */
+  /** Writes a length-prefixed string. The string must come from `toBinaryString`, which turns each byte into one character. */
   string(text: string): this {
-    return this.number(text.length).text(text)
+    return this.number(text.length).binaryString(text)
   }
 
   /**
@@ -75,7 +75,7 @@ export class StateReader extends Reader {
 
   /** Reads a string that {@link StateWriter.string} wrote. */
   string(): string {
-    return toText(this.bytes())
+    return toBinaryString(this.bytes())
   }
 
   /** Reads a name that {@link StateWriter.name} wrote. */

@@ -13,7 +13,7 @@
  * In memory, `service`, `key` and `value` are binary strings, with one character for each byte.
  */
 import { sha256 } from "@noble/hashes/sha2.js"
-import { attempt, type Reader, toText, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
+import { attempt, type Reader, toBinaryString, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
 
 export interface Content {
   /** Identifies the presence service of the entry, by the first 6 bytes of a hash of its name. */
@@ -40,11 +40,11 @@ export interface ListName {
 export const free: Content = { service: "", key: "", value: "" }
 
 /** Returns the 6 bytes that stand for the name of a service in each of its slots. */
-export const serviceId = (name: string): string => toText(sha256(toUtf8(name)).subarray(0, 6))
+export const serviceId = (name: string): string => toBinaryString(sha256(toUtf8(name)).subarray(0, 6))
 
 const writeSlot = (writer: Writer, { index, key, revision, service, value, version }: Slot): Writer => {
   writer.number(index).number(revision).number(version)
-  for (const text of [service, key, value]) writer.number(text.length).text(text)
+  for (const text of [service, key, value]) writer.number(text.length).binaryString(text)
   return writer
 }
 
@@ -56,9 +56,9 @@ const readSlot = (reader: Reader, owner: string, before: Slot | undefined): Slot
   index: reader.number(),
   revision: reader.number(),
   version: reader.number(),
-  service: shared(toText(reader.bytes()), before?.service),
-  key: toText(reader.bytes()),
-  value: toText(reader.bytes())
+  service: shared(toBinaryString(reader.bytes()), before?.service),
+  key: toBinaryString(reader.bytes()),
+  value: toBinaryString(reader.bytes())
 })
 
 /**

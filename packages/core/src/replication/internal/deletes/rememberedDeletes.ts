@@ -4,7 +4,7 @@
  * compare them. A durable collection stores them.
  */
 import { RecentMap } from "../../../internal/collections/recentMap.ts"
-import { fromText } from "../../../internal/encoding/bytes.ts"
+import { fromBinaryString } from "../../../internal/encoding/bytes.ts"
 import { compareTimes } from "../../../internal/time/hybridLogicalClock.ts"
 import type { VersionedValue } from "../collection/encoding.ts"
 import type { Persistence } from "../store/persistence.ts"
@@ -71,6 +71,6 @@ export class RememberedDeletes {
   }
 
   #note(id: string): void {
-    this.#persistence?.note(id, fromText(id))
+    this.#persistence?.note(id, fromBinaryString(id))
   }
 }

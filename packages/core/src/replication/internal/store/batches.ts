@@ -10,7 +10,7 @@
  * second the keys to remove. The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may
  * describe entries that were lost when the store was damaged.
  */
-import { fromText, Malformed, numberSize, Reader, sizeOf, toText, Writer } from "../../../internal/encoding/bytes.ts"
+import { fromBinaryString, Malformed, numberSize, Reader, sizeOf, toBinaryString, Writer } from "../../../internal/encoding/bytes.ts"
 
 /** Changes that are committed together. */
 export interface Batch {
@@ -65,7 +65,7 @@ const overhead = 8
 
 /** All committed data of a collection. */
 export class Contents {
-  /** The records, indexed by the entry's key as a string (see `toText`). */
+  /** The records, indexed by the entry's key as a string (see `toBinaryString`). */
   readonly entries = new Map<string, Uint8Array>()
   meta: Uint8Array | undefined
   /** False if the metadata may describe lost entries. Committing new metadata makes it true again. */
@@ -75,12 +75,12 @@ export class Contents {
 
   apply({ isConsistent = true, meta, puts, removes }: StoredBatch): void {
     for (const [key, record] of puts) {
-      const text = toText(key)
+      const text = toBinaryString(key)
       this.#remove(text)
       this.entries.set(text, record)
       this.bytes += text.length + record.length + overhead
     }
-    for (const key of removes) this.#remove(toText(key))
+    for (const key of removes) this.#remove(toBinaryString(key))
     if (meta === undefined) return
     this.meta = meta
     this.isConsistent = isConsistent
@@ -116,7 +116,7 @@ export class Contents {
         meta = undefined
         bytes = 0
       }
-      puts.push([fromText(text), record])
+      puts.push([fromBinaryString(text), record])
       bytes += text.length + record.length + overhead
     }
     yield { puts, removes: [], meta, isConsistent }
