@@ -36,11 +36,11 @@ export const isSameNotice = (a: RetirementNotice | undefined, b: RetirementNotic
   joinNotices(a, b) === a && joinNotices(b, a) === b
 
 export const writeNotice = (writer: Writer, notice: RetirementNotice | undefined): void => {
-  if (notice === undefined) writer.number(0)
-  else writer.number(notice.round).number(notice.below).uint32(notice.digest).number(notice.age)
+  if (notice === undefined) writer.varint(0)
+  else writer.varint(notice.round).varint(notice.below).uint32(notice.digest).varint(notice.age)
 }
 
 export const readNotice = (reader: Reader): RetirementNotice | undefined => {
-  const round = reader.number()
-  return round === 0 ? undefined : { round, below: reader.number(), digest: reader.uint32(), age: reader.number() }
+  const round = reader.varint()
+  return round === 0 ? undefined : { round, below: reader.varint(), digest: reader.uint32(), age: reader.varint() }
 }

@@ -6,7 +6,7 @@ export type Part = number | string | { readonly text: ReadonlyArray<number> }
 export const written = (...parts: ReadonlyArray<Part>): Uint8Array => {
   const writer = new StateWriter()
   for (const part of parts) {
-    if (typeof part === "number") writer.number(part)
+    if (typeof part === "number") writer.varint(part)
     else if (typeof part === "string") writer.name(part, "")
     else writer.string(String.fromCharCode(...part.text))
   }

@@ -31,7 +31,7 @@ const prefixLength = (a: Uint8Array, b: Uint8Array): number => {
 export class StateWriter extends Writer {
   /** Writes a length-prefixed string. The string must come from `toBinaryString`, which turns each byte into one character. */
   string(text: string): this {
-    return this.number(text.length).binaryString(text)
+    return this.varint(text.length).binaryString(text)
   }
 
   /**
@@ -45,7 +45,7 @@ export class StateWriter extends Writer {
     return this.bytes(
       length < minPrefix
         ? bytes
-        : new Writer(bytes.length).byte(prefixMark).number(length).raw(bytes.subarray(length)).done()
+        : new Writer(bytes.length).byte(prefixMark).varint(length).raw(bytes.subarray(length)).done()
     )
   }
 }
@@ -84,7 +84,7 @@ export class StateReader extends Reader {
     let bytes = this.bytes()
     if (bytes[0] === prefixMark) {
       const reader = new Reader(bytes.subarray(1))
-      const length = reader.number()
+      const length = reader.varint()
       if (length < minPrefix || length > last.length) throw new Malformed("a prefix of the name before")
       bytes = new Writer().raw(last.subarray(0, length)).raw(reader.rest()).done()
       if (prefixLength(bytes, last) !== length) throw new Malformed("the complete common prefix")

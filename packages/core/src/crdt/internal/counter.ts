@@ -68,7 +68,7 @@ export const addExactly = (total: number, by: number): number => {
 
 /** Reads a total. A total is never 0, because adding 0 writes nothing. */
 export const readTotal = (reader: StateReader): number => {
-  const total = reader.number()
+  const total = reader.varint()
   if (total === 0) throw new Malformed("totals from 1 on")
   return total
 }

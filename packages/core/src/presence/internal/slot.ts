@@ -43,8 +43,8 @@ export const free: Content = { service: "", key: "", value: "" }
 export const serviceId = (name: string): string => toBinaryString(sha256(toUtf8(name)).subarray(0, 6))
 
 const writeSlot = (writer: Writer, { index, key, revision, service, value, version }: Slot): Writer => {
-  writer.number(index).number(revision).number(version)
-  for (const text of [service, key, value]) writer.number(text.length).binaryString(text)
+  writer.varint(index).varint(revision).varint(version)
+  for (const text of [service, key, value]) writer.varint(text.length).binaryString(text)
   return writer
 }
 
@@ -53,9 +53,9 @@ const shared = (text: string, known: string | undefined): string => text === kno
 
 const readSlot = (reader: Reader, owner: string, before: Slot | undefined): Slot => ({
   owner,
-  index: reader.number(),
-  revision: reader.number(),
-  version: reader.number(),
+  index: reader.varint(),
+  revision: reader.varint(),
+  version: reader.varint(),
   service: shared(toBinaryString(reader.bytes()), before?.service),
   key: toBinaryString(reader.bytes()),
   value: toBinaryString(reader.bytes())
@@ -97,7 +97,7 @@ export function* packRumors(list: ListName, slots: ReadonlyArray<Slot>, maxSize:
   for (let start = 0; start < slots.length;) {
     const { bytes, count } = packSlots(slots, maxSize, start)
     start += count
-    yield new Writer().number(list.id).raw(bytes).done()
+    yield new Writer().varint(list.id).raw(bytes).done()
   }
 }
 
@@ -106,4 +106,4 @@ export function* packRumors(list: ListName, slots: ReadonlyArray<Slot>, maxSize:
  * from an earlier process of the owner. Returns `undefined` for a malformed rumor.
  */
 export const unpackRumor = (list: ListName, bytes: Uint8Array): Array<Slot> | undefined =>
-  attempt(bytes, (reader) => reader.number() === list.id ? unpackSlots(list, reader.rest()) : [])
+  attempt(bytes, (reader) => reader.varint() === list.id ? unpackSlots(list, reader.rest()) : [])

@@ -34,8 +34,8 @@ export const dotsOf = (context: Context.Context): ReadonlyArray<Context.Dot> =>
 export const numbers: DotStore<DotFun<number>> = dotFun<number>({
   join: Math.max,
   isEqual: (a, b) => a === b,
-  write: (writer, payload) => writer.number(payload),
-  read: (reader) => reader.number()
+  write: (writer, payload) => writer.varint(payload),
+  read: (reader) => reader.varint()
 })
 
 /** A map whose values are dot stores of numbers. */

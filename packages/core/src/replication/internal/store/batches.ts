@@ -10,7 +10,7 @@
  * second the keys to remove. The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may
  * describe entries that were lost when the store was damaged.
  */
-import { fromBinaryString, Malformed, numberSize, Reader, sizeOf, toBinaryString, Writer } from "../../../internal/encoding/bytes.ts"
+import { fromBinaryString, Malformed, varintSize, Reader, sizeOf, toBinaryString, Writer } from "../../../internal/encoding/bytes.ts"
 
 /** Changes that are committed together. */
 export interface Batch {
@@ -29,15 +29,15 @@ export interface StoredBatch extends Batch {
 const kinds = { withoutMeta: 0, consistentMeta: 1, inconsistentMeta: 2 } as const
 
 export const encode = ({ isConsistent = true, meta, puts, removes }: StoredBatch): Uint8Array => {
-  let size = 1 + numberSize(puts.length) + numberSize(removes.length) + (meta === undefined ? 0 : sizeOf(meta))
+  let size = 1 + varintSize(puts.length) + varintSize(removes.length) + (meta === undefined ? 0 : sizeOf(meta))
   for (const [key, record] of puts) size += sizeOf(key) + sizeOf(record)
   for (const key of removes) size += sizeOf(key)
   const kindWithMeta = isConsistent ? kinds.consistentMeta : kinds.inconsistentMeta
   const writer = new Writer(size).byte(meta === undefined ? kinds.withoutMeta : kindWithMeta)
   if (meta !== undefined) writer.bytes(meta)
-  writer.number(puts.length)
+  writer.varint(puts.length)
   for (const [key, record] of puts) writer.bytes(key).bytes(record)
-  writer.number(removes.length)
+  writer.varint(removes.length)
   for (const key of removes) writer.bytes(key)
   return writer.done()
 }
@@ -53,9 +53,9 @@ export const decode = (bytes: Uint8Array): StoredBatch => {
   const kind = reader.byte()
   const meta = kind === kinds.withoutMeta ? undefined : read()
   const puts: Array<readonly [Uint8Array, Uint8Array]> = []
-  for (let left = reader.number(); left > 0; left--) puts.push([read(), read()])
+  for (let left = reader.varint(); left > 0; left--) puts.push([read(), read()])
   const removes: Array<Uint8Array> = []
-  for (let left = reader.number(); left > 0; left--) removes.push(read())
+  for (let left = reader.varint(); left > 0; left--) removes.push(read())
   if (!reader.isAtEnd) throw new Malformed("no bytes after the batch")
   return { puts, removes, meta, isConsistent: kind !== kinds.inconsistentMeta }
 }
