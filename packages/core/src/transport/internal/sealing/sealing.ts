@@ -10,7 +10,7 @@ import type { ClusterKeys } from "./clusterKeys.ts"
 
 /**
  * The steps of the migration to sealed messages, in order: the node accepts sealed traffic, then also sends it, and
- * finally refuses plain traffic.
+ * finally refuses unencrypted traffic.
  */
 export const modes = ["accept", "send", "require"] as const
 
