@@ -1,7 +1,7 @@
 /**
- * Encodes the two bytes with which a node refuses a connection because the two ends do not agree on sealing, which is
- * the encryption with a cluster key. The first byte is `sealedMagic`. The second one has the reason, and a flag that
- * says whether the refusing node has been ready.
+ * Encodes the two bytes with which a node refuses a connection because the two ends do not agree on sealing (see
+ * `../../transport/README.md`). The first byte is `sealedMagic`. The second one has the reason, and a flag that says
+ * whether the refusing node has been ready.
  *
  * Nodes with and without keys send and read these bytes, so they are not authenticated. Anyone could forge them, so a
  * refusal is allowed only one effect: it can keep a starting node from becoming ready.

@@ -1,5 +1,5 @@
 /**
- * Handles the defects of protocols. A defect is an exception in the code of a protocol. The supervisor logs it, and
+ * Handles the defects of protocols (see `../README.md`). The supervisor logs each defect, and
  * restarts the protocol after the delay from `defectRetryPolicy`. When that policy ends, the protocol ends.
  */
 import * as Cause from "effect/Cause"

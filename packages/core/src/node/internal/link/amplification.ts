@@ -1,41 +1,39 @@
 /**
- * Limits the bytes that other hosts can make a node send, for all protocols. An attacker can forge the source of a
- * datagram. If the node sent more bytes than it got, the attacker could use it to flood the host at that source. This is
- * called amplification.
+ * Limits the bytes that other hosts can make a node send, for all protocols. An attacker can forge the source address of a
+ * datagram. If the node sent more bytes than it got, the attacker could use it to flood the host at that source
+ * address. This is called amplification. `README.md` defines unknown peer, answer, verification and address query.
  *
  * There are two limits:
  *
- * - **An unknown peer gets at most as many bytes as it has sent.** An unknown peer, or stranger, is an address at which
- *   the node knows no member, neither a live nor a dead one, and has not verified a new node either. For example, a
+ * - **An unknown peer gets at most as many bytes as it has sent.** For example, a
  *   ping of 40 bytes allows an ack of up to 40 bytes. The node adds nothing to the datagram of such an answer: neither
- *   the updates of the protocols, nor a probe. The bytes that the node may still send are the peer's "credit".
+ *   the updates of the protocols, nor a path probe. The bytes that the node may still send are the peer's "credit".
  * - **The answers to a member have a quota of 1 MiB per second.** Answers up to the size of the member's datagram are
  *   free, so an attacker that uses up the quota cannot suppress acks.
  *
  * These are the exceptions to the limit for unknown peers:
  *
- * | the node may also send                                | at most                    | because                       |
- * | ----------------------------------------------------- | -------------------------- | ----------------------------- |
- * | a challenge, or an address query about a kept message | one per minute and address | a new member must be verified |
- * | an address query, while any peer is `NeverReached`    | one per 30 s and address   | the source may be that peer   |
+ * | the node may also send                                   | at most                    | because                       |
+ * | -------------------------------------------------------- | -------------------------- | ----------------------------- |
+ * | a verification, or an address query about a kept message | one per minute and address | a new member must be verified |
+ * | an address query, while any peer is `NeverReached`       | one per 30 s and address   | the source may be that peer   |
  *
- * A challenge is a message that tests whether a node exists at an address, such as `VerifyRequest`.
- * `paths/observedAddresses.ts` explains address queries. `inbound.ts` explains kept messages.
+ * A protocol lists its verifications in `challenges`. `inbound.ts` explains kept messages.
  *
  * This file counts those two exceptions. The following traffic is not counted. A forged datagram can cause it, but only
  * towards an address that the node knows, or has known, as that of a member:
  *
- * | the node may also send                                | at most                           | sent by                       |
- * | ----------------------------------------------------- | --------------------------------- | ----------------------------- |
- * | the updates and the probe that fill up an answer      | the free space of its datagram    | `outbox.ts`, `datagrams.ts`   |
- * | a message that is no answer, such as an indirect ping | what its protocol allows          | the protocols                 |
- * | the probes of a check                                 | one check at a time for each peer | `paths/path.ts`               |
- * | an ack to the member that a probe claims to be from   | one for each such probe           | `paths/observedAddresses.ts`  |
- * | a probe to an advertised address that is not in use   | one per minute and peer           | `datagrams.ts`                |
- * | a probe while connections to a member fail            | one per second and member         | `paths/stalledConnections.ts` |
+ * | the node may also send                                   | at most                           | sent by                       |
+ * | -------------------------------------------------------- | --------------------------------- | ----------------------------- |
+ * | the updates and the path probe that fill up an answer    | the free space of its datagram    | `outbox.ts`, `datagrams.ts`   |
+ * | a message that is no answer, such as an indirect ping    | what its protocol allows          | the protocols                 |
+ * | the path probes of a check                               | one check at a time for each peer | `paths/path.ts`               |
+ * | an ack to the member that a path probe claims to be from | one for each such probe           | `paths/observedAddresses.ts`  |
+ * | a path probe to an advertised address that is not in use | one per minute and peer           | `datagrams.ts`                |
+ * | a path probe while connections to a member fail          | one per second and member         | `paths/stalledConnections.ts` |
  *
- * A response, and an answer to a member over a connection, need no limit, because the source of a connection cannot be
- * forged. But a one-way message to an unknown peer always needs credit, and only datagrams give credit.
+ * A response, and an answer to a member over a connection, need no limit, because the source address of a connection
+ * cannot be forged. But a one-way message to an unknown peer always needs credit, and only datagrams give credit.
  */
 import type { Address } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/collections/recentMap.ts"

@@ -2,10 +2,9 @@
  * Keeps the connections of a node. The table reads their records, limits their number and their memory, and closes the
  * unused ones. `connections.ts` adds them.
  *
- * The node that connects is the opener, and the other one is the acceptor. Each connection has a purpose, which its
- * opener names in the handshake. The purposes form two groups with separate limits. The group `protocols` has the
- * node's own purposes, such as `control` for pings and `bulk` for large data. The group `calls` has the purposes of
- * `LocalNode.serve`, such as remote procedure calls.
+ * `../README.md` defines opener, acceptor and purpose. The purposes form two groups with separate limits. The group
+ * `protocols` has the node's own purposes, such as `control` for pings and `bulk` for large data. The group `calls` has
+ * the purposes of `LocalNode.serve`, such as remote procedure calls.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"

@@ -16,7 +16,7 @@
  *
  * If the peer at 10.0.0.5:7946 is `NeverReached`, the node sends to 192.0.2.1:4000 from then on. This is the _observed
  * address_ of the peer, as in libp2p. If that peer is in another state, and is a live member, the node checks the path
- * to 10.0.0.5:7946. The source of that check's ack then shows whether the reply is true.
+ * to 10.0.0.5:7946. The source address of that check's ack then shows whether the reply is true.
  *
  * The node returns to the advertised address when a datagram of the peer comes from there, or when the observed address
  * stops answering.

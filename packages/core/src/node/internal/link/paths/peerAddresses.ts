@@ -3,8 +3,8 @@
  * `observedAddresses.ts` reports events to it.
  *
  * Protocols know a peer by the address that it advertises, such as 10.0.0.5:7946. If the peer is behind NAT, or has
- * several network interfaces, its datagrams come from another source, such as 192.0.2.1:4000. Each advertised address
- * has one record, in one of these states:
+ * several network interfaces, its datagrams come from another source address, such as 192.0.2.1:4000. Each advertised
+ * address has one record, in one of these states:
  *
  * | state          | meaning                                                  | the node sends to      |
  * | -------------- | -------------------------------------------------------- | ---------------------- |

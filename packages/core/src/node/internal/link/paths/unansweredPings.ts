@@ -1,8 +1,8 @@
 /**
- * Watches the pings of the protocols. A ping is a small message that a live peer answers at once, so a missing answer is
+ * Watches the pings of the protocols. A live peer answers a ping at once, so an unanswered ping is
  * a reason to check the path. If the ping was in a small datagram, any message from the peer counts as the answer.
  *
- * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a probe. The
+ * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a path probe. The
  * node must not take a lost size for one that has arrived, so the size counts only under two conditions:
  *
  * - Only one datagram has gone to the peer since the protocol has sent the ping. A turn can produce several datagrams,
