@@ -1,6 +1,6 @@
 /**
- * Splits a TLS stream into frames. A frame is a length of 2 bytes, big-endian, followed by the payload. The payload is
- * a datagram, or the greeting that follows the TLS handshake.
+ * Splits the bytes of a TLS connection into frames. A frame is a length of 2 bytes, big-endian, followed by the
+ * payload. The payload is a datagram, or the greeting that follows the TLS handshake.
  */
 import * as Effect from "effect/Effect"
 import { Buffer } from "node:buffer"

@@ -1,6 +1,5 @@
 /**
- * Parses and stores the cluster keys of a node. These are the shared secrets with which nodes seal (encrypt and
- * authenticate) their traffic. The keys come only from the node's configuration. A peer cannot change them.
+ * Parses and stores the cluster keys of a node. The keys come only from the node's configuration. A peer cannot change them.
  */
 import { hkdf } from "@noble/hashes/hkdf.js"
 import { sha256 } from "@noble/hashes/sha2.js"

@@ -1,6 +1,6 @@
 /**
  * The state that the datagrams and the connections of a `SealedTransport` share, and the reporting of refused traffic.
- * To seal a message means to encrypt and authenticate it with a cluster key.
+ * `../../README.md` defines sealing.
  */
 import type * as Effect from "effect/Effect"
 import type { Address } from "../../../Address.ts"
