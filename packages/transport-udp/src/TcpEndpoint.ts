@@ -10,7 +10,7 @@
  * **Details**
  *
  * An accepted socket counts as an unfinished handshake until you call `admit` or `open`, so run your handshake first.
- * The endpoint resets the socket and interrupts its handler after 10 seconds, or earlier if there are too many
+ * The TCP endpoint resets the socket and interrupts its handler after 10 seconds, or earlier if there are too many
  * unfinished handshakes (`Transport.HandshakeLimit`).
  *
  * @stability unstable

@@ -1,8 +1,9 @@
 /**
  * Independent random streams (generators of random numbers), each named after its purpose and derived from one seed.
  *
- * With one stream for each purpose, drawing more numbers for one purpose, such as loss, does not change the numbers for
- * another, such as latency. Effect's seeded `Random` is not used here, because it needs 16 KB for each stream.
+ * With one random stream for each purpose, drawing more numbers for one purpose, such as loss, does not change the
+ * numbers for another, such as latency. Effect's seeded `Random` is not used here, because it needs 16 KB for each
+ * random stream.
  *
  * The generator is sfc32 (Chris Doty-Humphrey, PractRand). The initial state of a generator is a hash of the name,
  * mixed by the finalizer of MurmurHash3.

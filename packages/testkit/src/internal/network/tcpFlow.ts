@@ -1,14 +1,14 @@
 /**
  * One direction of a TCP connection: congestion control and loss recovery, with the constants of Linux.
  *
- * A flow tracks only byte positions in the stream. The bytes themselves stay in `tcpConnection.ts`. The flow sends data
+ * A flow tracks only the positions of bytes. The bytes themselves stay in `tcpConnection.ts`. The flow sends data
  * in "flights". A flight is a run of consecutive segments that arrive together or are lost together. Times are in
  * milliseconds.
  *
  * ```text
  * sender                               receiver
  *   flight 0                      ->   (lost)
- *   flight 1                      ->   keeps it until the gap is filled
+ *   flight 1                      ->   keeps it until the hole is filled
  *                                 <-   ack of flight 1, which shows that flight 0 is lost
  *   the bytes of flight 0 again   ->   delivers the bytes of both flights
  *                                 <-   ack
@@ -18,8 +18,8 @@
  * loss such as the one above.
  *
  * If flight 1 is lost too, no acknowledgement reveals the loss. So when no acknowledgement arrives in time, the sender
- * sends a "probe": it repeats the first segment of the oldest unacknowledged flight. The first probe is TCP's tail loss
- * probe. Each further probe stands for a retransmission timeout, and the wait between these probes doubles up to 2
+ * sends a "loss probe": it repeats the first segment of the oldest unacknowledged flight. The first one is TCP's tail loss
+ * probe. Each further one stands for a retransmission timeout, and the wait between them doubles up to 2
  * minutes. After about 15 minutes without an answer, the flow gives up.
  */
 import type { Timing } from "../virtualTime/timing.ts"

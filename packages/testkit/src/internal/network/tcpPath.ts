@@ -2,8 +2,7 @@
  * Carries the packets of one direction of a TCP connection over a simulated link, in order. It applies the latency,
  * loss and bandwidth of the link, and also partitions and firewalls.
  *
- * Data travels in "flights". A flight is a run of consecutive segments that arrive together or are lost together.
- * `tcpFlow.ts` decides when to send them.
+ * Data travels in flights. `tcpFlow.ts` defines them, and decides when to send them.
  */
 import type { Address } from "@effect-gossip/core/Address"
 import type { Counters } from "../../SimulatedNetwork.ts"

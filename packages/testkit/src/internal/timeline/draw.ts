@@ -1,9 +1,8 @@
 /**
  * Converts the model of a run (see `model.ts`) into shapes with pixel coordinates. `svg.ts` writes them as SVG.
  *
- * Time runs from left to right. Each node has a "lane": a horizontal band with a line in it. Messages are arrows
- * between the lanes. A "mark" is a small symbol in a lane for an event, such as a crash or a suspicion. Faults, notes
- * and violated invariants are listed above the lanes.
+ * Time runs from left to right. `../../README.md` defines lane and mark. Messages are arrows between the lanes. Faults,
+ * notes and violated invariants are listed above the lanes.
  */
 import { drawActions, drawLifelines, drawMarks, drawMemberStatus, drawNames } from "./drawLanes.ts"
 import { drawArrowLabels, drawMessages } from "./drawMessages.ts"

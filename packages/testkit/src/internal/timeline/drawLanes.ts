@@ -1,6 +1,5 @@
 /**
- * Draws the content of the lanes of a timeline. A "lane" is the horizontal band of one node, and a "mark" is a symbol in
- * it for an event, such as a crash or a suspicion. All lengths are in pixels.
+ * Draws the content of the lanes of a timeline. `../../README.md` defines lane and mark. All lengths are in pixels.
  */
 import type { Layout } from "./layout.ts"
 import type { Colour } from "./palette.ts"

@@ -1,6 +1,6 @@
 /**
- * Tests that a transport limits its unfinished handshakes, and still serves members of the cluster. A "stranger" is a
- * client that opens connections, but never performs the handshake.
+ * Tests that a transport limits its unfinished handshakes, and still serves members of the cluster. In these tests, a
+ * stranger opens connections, but never performs the handshake.
  */
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
