@@ -10,7 +10,15 @@
  * second the keys to remove. The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may
  * describe entries that were lost when the store was damaged.
  */
-import { fromBinaryString, Malformed, varintSize, Reader, sizeOf, toBinaryString, Writer } from "../../../internal/encoding/bytes.ts"
+import {
+  fromBinaryString,
+  Malformed,
+  Reader,
+  sizeOf,
+  toBinaryString,
+  varintSize,
+  Writer
+} from "../../../internal/encoding/bytes.ts"
 
 /** Changes that are committed together. */
 export interface Batch {

@@ -15,7 +15,15 @@ import { logFailure } from "../../../../internal/errors/logFailure.ts"
 import { ReportDefect } from "../../../../internal/errors/reportDefect.ts"
 import type { Peer } from "../../../Protocol.ts"
 import type { Failure } from "../paths/stalledConnections.ts"
-import { type Connection, empty, type EndReason, ended, type Handlers, type Runtime, tickInterval } from "./connection.ts"
+import {
+  type Connection,
+  empty,
+  ended,
+  type EndReason,
+  type Handlers,
+  type Runtime,
+  tickInterval
+} from "./connection.ts"
 import { inquiryPurpose, type Target, watchPurpose } from "./handshake.ts"
 import { RecordType } from "./records.ts"
 

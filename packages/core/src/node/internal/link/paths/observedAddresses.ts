@@ -145,7 +145,8 @@ export class ObservedAddresses {
   #searchAt(source: Address): void {
     const { context, limits } = this.#dependencies
     const addresses = this.#addresses
-    const mayBeNeverReachedPeer = addresses.isAnyNeverReached && addresses.isUnexplained(source) && !this.#isMember(source)
+    const mayBeNeverReachedPeer = addresses.isAnyNeverReached && addresses.isUnexplained(source) &&
+      !this.#isMember(source)
     if (mayBeNeverReachedPeer && limits.takeSearchQuery(source, context.now)) this.#ask(source)
   }
 

@@ -4,11 +4,11 @@ import type { Address } from "../../../../../src/Address.ts"
 import { Timers } from "../../../../../src/internal/time/timers.ts"
 import { checkTime, Observation, validity } from "../../../../../src/node/internal/link/paths/check.ts"
 import {
+  baseMtu,
   checkPause,
   connectionPause,
   minSmallAcks,
   Path,
-  baseMtu,
   smallerSize
 } from "../../../../../src/node/internal/link/paths/path.ts"
 import type { OnAck, Size } from "../../../../../src/node/internal/link/paths/probes.ts"
@@ -154,7 +154,11 @@ const after = (...events: ReadonlyArray<Event>): Fixture => {
 describe("the state of a path", () => {
   it.each<[string, ReadonlyArray<Event>, string]>([
     ["all datagrams are used at first", [open], "Open Infinity"],
-    ["a possible loss that no check confirms changes nothing", [possibleLoss(fullSize), ack, ack, wait(10_000)], "Open Infinity"],
+    [
+      "a possible loss that no check confirms changes nothing",
+      [possibleLoss(fullSize), ack, ack, wait(10_000)],
+      "Open Infinity"
+    ],
     ["only the base MTU is used after a large one is lost", [searching], `Searching ${baseMtu}`],
     ["the limit is the first size that arrives", [limited], `Limited ${limit}`],
     ["the search goes on below a further lost size", [searching, ack, lose, ack, ack], `Limited ${smallerSize(limit)}`],
@@ -179,18 +183,35 @@ describe("the state of a path", () => {
     ["that also holds with a limit", [limited, lose, lose], "Unreachable 0"],
     ["an observed address that fails is given up first", [useObserved, unreachable], "Open Infinity"],
     ["the advertised address is then checked", [useObserved, unreachable, lose], "Unreachable 0"],
-    ["an unreachable path stays unreachable while its checks fail", [unreachable, wait(checkPause.first), sendFrame, lose], "Unreachable 0"],
+    ["an unreachable path stays unreachable while its checks fail", [
+      unreachable,
+      wait(checkPause.first),
+      sendFrame,
+      lose
+    ], "Unreachable 0"],
     ["even a late ack opens an unreachable path", [unreachable, ack], "Open Infinity"],
-    ["a frame over a connection shows that only UDP is blocked", [tcpFallbackAndIdle, frameOnOwnConnection], "TcpFallback 0"],
+    [
+      "a frame over a connection shows that only UDP is blocked",
+      [tcpFallbackAndIdle, frameOnOwnConnection],
+      "TcpFallback 0"
+    ],
     ["such a frame says nothing about a path that works", [limitedAndIdle, frameOnOwnConnection], `Limited ${limit}`],
     ["the switch to an observed address can come before the first check", [switchToObserved], "Open Infinity"],
     ["an ack ends the TCP fallback", [tcpFallback, ack], "Open Infinity"],
-    ["the ack of an earlier check does not", [tcpFallback, (fixture) => fixture.ack(fixture.probes[0])], "TcpFallback 0"],
+    [
+      "the ack of an earlier check does not",
+      [tcpFallback, (fixture) => fixture.ack(fixture.probes[0])],
+      "TcpFallback 0"
+    ],
     ["datagrams are used again if a connection fails during a search", [searching, connectionFails], "Open Infinity"],
     ["or with a limit", [limited, connectionFails], "Open Infinity"],
     ["or on an unreachable path, so that a crash is detected", [unreachable, connectionFails], "Open Infinity"],
     ["or during the TCP fallback", [tcpFallback, connectionFails], "Open Infinity"],
-    ["but not while the peer's own connection works", [unreachable, frameOnPeersConnection, connectionFails], "TcpFallback 0"],
+    [
+      "but not while the peer's own connection works",
+      [unreachable, frameOnPeersConnection, connectionFails],
+      "TcpFallback 0"
+    ],
     [
       "an observed address begins with datagrams, and with no check of the old address",
       [tcpFallback, switchToObserved, lose],
@@ -206,7 +227,12 @@ describe("the next check of a path", () => {
 
   it.each<[string, Event, Event, Size | undefined]>([
     ["tests the smallest size first", open, possibleLoss(fullSize), "Smallest"],
-    ["then tests the largest size that may be lost", inOrder(possibleLoss(900), possibleLoss(1200), possibleLoss(600), smallest), ack, 1200],
+    [
+      "then tests the largest size that may be lost",
+      inOrder(possibleLoss(900), possibleLoss(1200), possibleLoss(600), smallest),
+      ack,
+      1200
+    ],
     ["tests that size only once", inOrder(possibleLoss(1200), ack, ack, smallest), ack, undefined],
     ["needs no large size if none may be lost", smallest, ack, undefined],
     ["skips a size that has recently arrived", inOrder(arrive(1200), possibleLoss(1200)), ack, undefined],
@@ -218,20 +244,40 @@ describe("the next check of a path", () => {
       ack,
       1200
     ],
-    ["tests a possibly lost size within a limit", inOrder(limitedAndIdle, wait(validity), possibleLoss(limit)), ack, limit],
-    ["tests no possibly lost size above a limit", inOrder(limitedAndIdle, wait(validity), possibleLoss(limit + 1)), ack, undefined],
+    [
+      "tests a possibly lost size within a limit",
+      inOrder(limitedAndIdle, wait(validity), possibleLoss(limit)),
+      ack,
+      limit
+    ],
+    [
+      "tests no possibly lost size above a limit",
+      inOrder(limitedAndIdle, wait(validity), possibleLoss(limit + 1)),
+      ack,
+      undefined
+    ],
     ["trusts the base MTU", possibleLoss(baseMtu), ack, undefined],
     ["does not begin while another one runs", smallest, smallest, undefined],
     ["nor does it during a search", searching, smallest, undefined],
     ["begins at once if a path with a limit loses a ping", limitedAndIdle, smallest, "Smallest"],
-    ["is not needed for a lost ping during the TCP fallback", inOrder(tcpFallbackAndIdle, wait(validity)), smallest, undefined],
+    [
+      "is not needed for a lost ping during the TCP fallback",
+      inOrder(tcpFallbackAndIdle, wait(validity)),
+      smallest,
+      undefined
+    ],
     ["follows a frame on the peer's own connection", open, frameOnPeersConnection, "Smallest"],
     ["does not follow it if datagrams arrive", arrive("Smallest"), frameOnPeersConnection, undefined],
     ["does not follow a frame on this node's connection", open, frameOnOwnConnection, undefined],
     ["is not needed if an open path answers over a connection", open, sendFrame, undefined],
     ["tries the full size again after a pause", inOrder(limitedAndIdle, wait(checkPause.first)), sendFrame, fullSize],
     ["does not try it before", inOrder(limitedAndIdle, wait(checkPause.first - 1)), sendFrame, undefined],
-    ["tries an unreachable path again after a pause", inOrder(unreachable, wait(checkPause.first)), sendFrame, "Smallest"],
+    [
+      "tries an unreachable path again after a pause",
+      inOrder(unreachable, wait(checkPause.first)),
+      sendFrame,
+      "Smallest"
+    ],
     ["does not try an unreachable path before", inOrder(unreachable, wait(checkPause.first - 1)), sendFrame, undefined],
     [
       "pauses again if that fails",
@@ -245,9 +291,19 @@ describe("the next check of a path", () => {
       sendFrame,
       undefined
     ],
-    ["then tries datagrams again during the TCP fallback", inOrder(tcpFallbackAndIdle, wait(2 * checkPause.first)), sendFrame, "Smallest"],
+    [
+      "then tries datagrams again during the TCP fallback",
+      inOrder(tcpFallbackAndIdle, wait(2 * checkPause.first)),
+      sendFrame,
+      "Smallest"
+    ],
     ["does not wait if an unreachable peer sends a message", inOrder(unreachable, message), sendFrame, "Smallest"],
-    ["still waits if the peer sends one during the TCP fallback", inOrder(tcpFallbackAndIdle, message), sendFrame, undefined],
+    [
+      "still waits if the peer sends one during the TCP fallback",
+      inOrder(tcpFallbackAndIdle, message),
+      sendFrame,
+      undefined
+    ],
     [
       "pauses after a connection has failed too",
       inOrder(unreachableAndFailed, wait(connectionPause.first - 1)),

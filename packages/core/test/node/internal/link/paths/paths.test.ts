@@ -370,7 +370,9 @@ describe("Paths", () => {
 
   it("looks for a never-reached peer, even if many earlier peers have never answered", () => {
     const { observedAddresses } = new Network().paths
-    for (let port = 1; port <= 1000; port++) observedAddresses.onUnreachable(Address.makeUnsafe({ host: "10.0.1.1", port }))
+    for (let port = 1; port <= 1000; port++) {
+      observedAddresses.onUnreachable(Address.makeUnsafe({ host: "10.0.1.1", port }))
+    }
     observedAddresses.onUnreachable(peer)
     assert.isTrue(observedAddresses.peers.isNeverReached(peer))
   })

@@ -34,11 +34,19 @@ describe("the record of a peer", () => {
     ["an address reply gives a never-reached peer an observed address", useObserved, "UsesObserved"],
     ["the ack of a check reveals the source of a peer", [ackFrom(source), unreachable], "OtherSource"],
     ["that peer can move too", [ackFrom(source), move, unreachable], "NeverReached"],
-    ["a forged ack does not change an observed address", [...useObserved, ackFrom(forged), unreachable], "UsesObserved"],
+    [
+      "a forged ack does not change an observed address",
+      [...useObserved, ackFrom(forged), unreachable],
+      "UsesObserved"
+    ],
     ["an observed address that has never worked is given up", [...useObserved, unreachable], "NeverReached"],
     ["a peer that loses its source stays reachable", [ackFrom(source), sourceLost], "Direct"],
     ["so does a peer whose source passes to another peer", [ackFrom(source), ackFrom(source, other)], "Direct"],
-    ["the answers at an observed address do not count once another node has it", [...useObserved, answer, sourceLost], "Untried"],
+    [
+      "the answers at an observed address do not count once another node has it",
+      [...useObserved, answer, sourceLost],
+      "Untried"
+    ],
     ["nor do they after the return to the advertised address", [...useObserved, answer, returnToAdvertised], "Untried"],
     ["that return changes nothing if no observed address is used", [ackFrom(source), returnToAdvertised], "OtherSource"]
   ])("%s", (_title, events, expected) => {
