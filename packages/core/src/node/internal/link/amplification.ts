@@ -5,9 +5,9 @@
  *
  * There are two limits:
  *
- * - **An unknown peer gets at most as many bytes as it has sent.** For example, a
- *   ping of 40 bytes allows an ack of up to 40 bytes. The node adds nothing to the datagram of such an answer: neither
- *   the updates of the protocols, nor a path probe. The bytes that the node may still send are the peer's "credit".
+ * - **An unknown peer gets at most as many bytes as it has sent.** For example, a ping of 40 bytes allows an ack of up
+ *   to 40 bytes. The node adds nothing to the datagram of such an answer: neither the updates of the protocols, nor a
+ *   path probe. The bytes that the node may still send are the peer's "credit".
  * - **The answers to a member have a quota of 1 MiB per second.** Answers up to the size of the member's datagram are
  *   free, so an attacker that uses up the quota cannot suppress acks.
  *
@@ -18,7 +18,7 @@
  * | a verification, or an address query about a kept message | one per minute and address | a new member must be verified |
  * | an address query, while any peer is `NeverReached`       | one per 30 s and address   | the source may be that peer   |
  *
- * A protocol lists its verifications in `challenges`. `inbound.ts` explains kept messages.
+ * `inbound.ts` explains kept messages.
  *
  * This file counts those two exceptions. The following traffic is not counted. A forged datagram can cause it, but only
  * towards an address that the node knows, or has known, as that of a member:
@@ -47,7 +47,7 @@ const mebibyte = 1024 * 1024
 
 /**
  * Maximum number of unknown peers for which the node stores a credit, which is the number of bytes that it may still
- * send to them. The same limit applies to the unknown peers that get a challenge within one minute.
+ * send to them. The same limit applies to the unknown peers that get a verification within one minute.
  */
 const maxUnknownPeers = 1024
 
@@ -69,7 +69,7 @@ export interface Sending {
   /** The size of the message, without the header of its datagram. */
   readonly size: number
   readonly isToUnknownPeer: boolean
-  readonly isChallenge: boolean
+  readonly isVerification: boolean
   /** The origin of the frame that the message answers, if it is an answer. */
   readonly origin: Origin | undefined
 }
@@ -77,7 +77,7 @@ export interface Sending {
 export class AmplificationLimits {
   /** For each unknown peer: the bytes that it has sent, minus the bytes that it has received. */
   readonly #credits = new RecentMap<Address, number>(maxUnknownPeers)
-  readonly #challenges = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxUnknownPeers })
+  readonly #verifications = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxUnknownPeers })
   readonly #quotas = new RateLimit({ limit: mebibyte, period: 1000, maxKeys: 16_384 })
   /** The time of the last query to each source, the oldest first. */
   readonly #askedAt = new RecentMap<Address, number>(maxAskedSources)
@@ -92,9 +92,9 @@ export class AmplificationLimits {
   // ---------------------------------------------------------------------------
 
   /** Returns whether a message is within the limits. If the node then sends it, it must call `charge`. */
-  allows({ isChallenge, isToUnknownPeer, origin, size, to }: Sending, now: number): boolean {
+  allows({ isVerification, isToUnknownPeer, origin, size, to }: Sending, now: number): boolean {
     if (isToUnknownPeer) {
-      return headerSize + size <= this.#creditOf(to) || (isChallenge && this.#challenges.hasRoom(to, now))
+      return headerSize + size <= this.#creditOf(to) || (isVerification && this.#verifications.hasRoom(to, now))
     }
     return origin?._tag !== "Datagram" || size <= origin.unansweredBytes || this.#quotas.hasRoom(to, now)
   }
@@ -111,10 +111,10 @@ export class AmplificationLimits {
     return this.#credits.get(peer) ?? 0
   }
 
-  /** Uses up credit. A datagram that is larger than the credit also counts as the challenge of this minute. */
+  /** Uses up credit. A datagram that is larger than the credit also counts as the verification of this minute. */
   #chargeUnknownPeer(to: Address, size: number, now: number): void {
     const credit = this.#creditOf(to)
-    if (size > credit) this.#challenges.take(to, 1, now)
+    if (size > credit) this.#verifications.take(to, 1, now)
     if (credit > 0) this.#credits.set(to, Math.max(0, credit - size))
   }
 
@@ -126,17 +126,17 @@ export class AmplificationLimits {
    * Counts an address query to the source of a kept message. Returns false if the node must not ask now.
    *
    * A query up to the size of the source's datagram uses credit, like any answer. A larger one is allowed only as the
-   * challenge of this minute, even if the source has credit from earlier datagrams.
+   * verification of this minute, even if the source has credit from earlier datagrams.
    *
    * @param size the size of the datagram with the query
    */
   takeAddressQuery({ source, unansweredBytes }: DatagramOrigin, size: number, now: number): boolean {
     const isAnswerSized = size <= unansweredBytes
     const hasCredit = isAnswerSized && size <= this.#creditOf(source)
-    const isAllowed = hasCredit || this.#challenges.hasRoom(source, now)
+    const isAllowed = hasCredit || this.#verifications.hasRoom(source, now)
     if (!isAllowed || !this.#isQueryDue(source, queryInterval, now)) return false
     if (isAnswerSized) this.#chargeUnknownPeer(source, size, now)
-    else this.#challenges.take(source, 1, now)
+    else this.#verifications.take(source, 1, now)
     this.#askedAt.set(source, now)
     return true
   }

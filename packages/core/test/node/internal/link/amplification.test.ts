@@ -17,7 +17,7 @@ const datagramOf = (size: number, source = peer): DatagramOrigin => ({
 
 /** Sends a message if the limits allow it, and returns whether they do. */
 const send = (limits: AmplificationLimits, message: Partial<Sending> & { readonly size: number }, now = 0): boolean => {
-  const sending = { to: peer, isToUnknownPeer: false, isChallenge: false, origin: undefined, ...message }
+  const sending = { to: peer, isToUnknownPeer: false, isVerification: false, origin: undefined, ...message }
   const isAllowed = limits.allows(sending, now)
   if (isAllowed) limits.charge(sending, now)
   return isAllowed
@@ -50,10 +50,10 @@ describe("an unknown peer", () => {
     assert.isFalse(send(limits, { isToUnknownPeer: true, size: 1 }))
   })
 
-  it("gets one challenge per minute without credit", () => {
+  it("gets one verification per minute without credit", () => {
     const limits = new AmplificationLimits()
-    const challenge = { isToUnknownPeer: true, isChallenge: true, size: 50 }
-    const results = [0, 59_999, 60_000].map((now) => send(limits, challenge, now))
+    const verification = { isToUnknownPeer: true, isVerification: true, size: 50 }
+    const results = [0, 59_999, 60_000].map((now) => send(limits, verification, now))
     assert.deepStrictEqual(results, [true, false, true])
   })
 

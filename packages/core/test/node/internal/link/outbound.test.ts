@@ -108,7 +108,7 @@ describe("Outbound", () => {
       },
       counters: { message: () => events.push("counted"), drop: (reason) => events.push(reason) }
     })
-    const tags = given.listsNoTags === true ? {} : { alone: ["Verify"], challenges: ["Verify"], probes: ["Ping"] }
+    const tags = given.listsNoTags === true ? {} : { alone: ["Verify"], verifications: ["Verify"], probes: ["Ping"] }
     const protocol = { name: "test", ...tags, isEssential: given.isEssential } as unknown as ProtocolOptions
     const attached = { protocol, backlog: 0 }
     const takeEvents = () => events.splice(0).join(", ")
@@ -143,7 +143,7 @@ describe("Outbound", () => {
     assert.sameMembers(make(given).send(...message).split(", "), ["counted", ...expected])
   })
 
-  it("uses up the one challenge of an unknown peer only with a challenge that it sends", () => {
+  it("uses up the one verification of an unknown peer only with a verification that it sends", () => {
     const { send } = make({ member: undefined, isEssential: true })
     send("News")
     assert.include(send("Verify"), "alone")

@@ -106,7 +106,7 @@ describe("a sealed datagram", () => {
               messages: Hello,
               accepts: "Anyone",
               // a hook of the membership protocol, which lets the new node send to a stranger
-              ...{ challenges: ["TestHello"] },
+              ...{ verifications: ["TestHello"] },
               make: (context) => ({
                 start: () => start((to) => context.send(to, { _tag: "TestHello" })),
                 receive: ({ id }) => void senders.push(id)
