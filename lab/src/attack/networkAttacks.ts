@@ -6,7 +6,7 @@ import { clusterHash } from "./client.ts"
 import { type Cluster, honest, victim } from "./cluster.ts"
 import { alive, strategy } from "./forgery.ts"
 import { type Attack, type Plan, roundMillis, wallClock } from "./scenario.ts"
-import { type Packet, toText } from "./tap.ts"
+import { type Packet, toBinaryString } from "./tap.ts"
 
 const eavesdropping: Attack = {
   name: "eavesdropping",
@@ -14,7 +14,7 @@ const eavesdropping: Attack = {
   failsIn: [],
   plan: (_, attacker) =>
     Effect.sync(() => {
-      const text = attacker.overheard().map(({ bytes }) => toText(bytes)).join("")
+      const text = attacker.overheard().map(({ bytes }) => toBinaryString(bytes)).join("")
       const values = new Set(text.match(/secret of k\d+/g)).size
       const messages = new Set(text.match(/secret of m\d+/g)).size
       return {

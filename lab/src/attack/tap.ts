@@ -11,13 +11,13 @@ export interface Packet {
   readonly bytes: Uint8Array
 }
 
-export const toText = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1")
+export const toBinaryString = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1")
 
 /** Returns the bytes of a packet, with the header if the packet is a record. */
 export const bytesOf = ({ bytes, kind }: Packet): Uint8Array =>
   kind === "Opaque" || kind === "Datagram" ? bytes : toRecord(kind, bytes)
 
-const keyOf = (to: Address, bytes: Uint8Array): string => `${to} ${toText(bytes)}`
+const keyOf = (to: Address, bytes: Uint8Array): string => `${to} ${toBinaryString(bytes)}`
 
 /** Records the traffic of several transports, and delivers datagrams with forged source addresses to them. */
 export class Tap {

@@ -48,7 +48,7 @@ describe("a series", () => {
     }
   )
 
-  it("gets different session ids in two copies of a snapshot whose clocks have jumped", () => {
+  it("gets different series ids in two copies of a snapshot whose clocks have jumped", () => {
     const laterKey = makeKey(new Uint8Array(32).fill(1))
     const idsAfterJump = (seconds: number) => {
       const { sendAt, sender, time } = makePair()

@@ -4,7 +4,7 @@
  *
  * The datagrams of such a peer come from another source address than the one that the peer advertises. The peer is
  * `NeverReached` if the node has tried its advertised address, and has never had an answer there. The node then
- * searches for it: it sends an _address query_ to each unknown source address. The _address reply_ says which address
+ * searches for it: it sends an address query to each unknown source address. The address reply says which address
  * the sender advertises.
  *
  * ```text
@@ -14,8 +14,8 @@
  *                          <-   PathAck: "I advertise 10.0.0.5:7946"
  * ```
  *
- * If the peer at 10.0.0.5:7946 is `NeverReached`, the node sends to 192.0.2.1:4000 from then on. This is the _observed
- * address_ of the peer, as in libp2p. If that peer is in another state, and is a live member, the node checks the path
+ * If the peer at 10.0.0.5:7946 is `NeverReached`, the node sends to 192.0.2.1:4000 from then on. This is the observed
+ * address of the peer, as in libp2p. If that peer is in another state, and is a live member, the node checks the path
  * to 10.0.0.5:7946. The source address of that check's ack then shows whether the reply is true.
  *
  * The node returns to the advertised address when a datagram of the peer comes from there, or when the observed address
