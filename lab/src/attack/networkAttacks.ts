@@ -6,7 +6,7 @@ import { clusterHash } from "./client.ts"
 import { type Cluster, honest, victim } from "./cluster.ts"
 import { alive, strategy } from "./forgery.ts"
 import { type Attack, type Plan, roundMillis, wallClock } from "./scenario.ts"
-import { type Packet, toText } from "./tap.ts"
+import { type Packet, toBinaryString } from "./tap.ts"
 
 const eavesdropping: Attack = {
   name: "eavesdropping",
@@ -14,7 +14,7 @@ const eavesdropping: Attack = {
   failsIn: [],
   plan: (_, attacker) =>
     Effect.sync(() => {
-      const text = attacker.overheard().map(({ bytes }) => toText(bytes)).join("")
+      const text = attacker.overheard().map(({ bytes }) => toBinaryString(bytes)).join("")
       const values = new Set(text.match(/secret of k\d+/g)).size
       const messages = new Set(text.match(/secret of m\d+/g)).size
       return {
@@ -26,8 +26,8 @@ const eavesdropping: Attack = {
     })
 }
 
-/** Returns whether a plain datagram only asks its receiver for the address that it advertises. */
-const isAddressQuestion = ({ bytes }: Packet): boolean =>
+/** Returns whether an unencrypted datagram only asks its receiver for the address that it advertises. */
+const isAddressQuery = ({ bytes }: Packet): boolean =>
   bytes.length <= 40 && Wire.decode(bytes).messages[0]?._tag === "PathProbe"
 
 const amplification: Attack = {
@@ -73,8 +73,8 @@ const amplification: Attack = {
         yield* sim.advance("1 second")
         // the third party accepts no connection, so only datagrams reach it
         const arrived = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "Datagram" && to === address)
-        // The security reference allows one question per minute to be larger than its cause. The attack takes less time
-        allowed ??= arrived.find((packet) => packet.bytes.length > sent && isAddressQuestion(packet))
+        // The security reference allows one address query per minute to be larger than its cause. The attack takes less time
+        allowed ??= arrived.find((packet) => packet.bytes.length > sent && isAddressQuery(packet))
         const reflected = arrived.filter((packet) => packet !== allowed)
           .reduce((sum, { bytes }) => sum + bytes.length, 0)
         if (reflected / sent > worst.reflected / worst.sent) worst = { sent, reflected }
@@ -129,7 +129,7 @@ const recording = ({ sim, wire }: Cluster): ReadonlyArray<Packet> => {
     .filter(({ from, to }) => addresses.has(from) && addresses.has(to))
 }
 
-/** Changes the recipient of a plain datagram to "any node". Leaves other packets unchanged. */
+/** Changes the recipient of an unencrypted datagram to "any node". Leaves other packets unchanged. */
 const readdress = ({ bytes, kind }: Packet): Uint8Array =>
   kind === "Datagram" && bytes[0] === Wire.magic
     ? Wire.assemble(clusterHash, [bytes.subarray(Wire.headerSize)], Wire.senderOf(bytes))

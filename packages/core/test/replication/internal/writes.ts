@@ -1,5 +1,5 @@
 /** Writes and entries of one key, for the tests of decisions that need no cluster. */
-import { toText } from "../../../src/internal/encoding/bytes.ts"
+import { toBinaryString } from "../../../src/internal/encoding/bytes.ts"
 import type { VersionedValue } from "../../../src/replication/internal/collection/encoding.ts"
 import { StoredEntry } from "../../../src/replication/internal/collection/entries.ts"
 import { type ReplicaId, replicaId } from "../../../src/replication/internal/versions/versionVector.ts"
@@ -27,6 +27,6 @@ export const expiring = (write: VersionedValue, timeToLive = 1000): VersionedVal
 /** Returns the entry of a node that has stored a write. */
 export const stored = ({ value, ...fields }: VersionedValue): StoredEntry =>
   Object.assign(new StoredEntry(key), fields, {
-    encodedValue: value && toText(value),
+    encodedValue: value && toBinaryString(value),
     size: key.length + (value?.length ?? 0)
   })

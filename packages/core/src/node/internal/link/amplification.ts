@@ -1,41 +1,39 @@
 /**
- * Limits the bytes that other hosts can make a node send, for all protocols. An attacker can forge the source of a
- * datagram. If the node sent more bytes than it got, the attacker could use it to flood the host at that source. This is
- * called amplification.
+ * Limits the bytes that other hosts can make a node send, for all protocols. An attacker can forge the source address of a
+ * datagram. If the node sent more bytes than it got, the attacker could use it to flood the host at that source
+ * address. This is called amplification. `README.md` defines unknown peer, answer, verification and address query.
  *
  * There are two limits:
  *
- * - **An unknown peer gets at most as many bytes as it has sent.** An unknown peer, or stranger, is an address at which
- *   the node knows no member, neither a live nor a dead one, and has not verified a new node either. For example, a
- *   ping of 40 bytes allows an ack of up to 40 bytes. The node adds nothing to the datagram of such an answer: neither
- *   the updates of the protocols, nor a probe. The bytes that the node may still send are the peer's "credit".
+ * - **An unknown peer gets at most as many bytes as it has sent.** For example, a ping of 40 bytes allows an ack of up
+ *   to 40 bytes. The node adds nothing to the datagram of such an answer: neither the updates of the protocols, nor a
+ *   path probe. The bytes that the node may still send are the peer's "credit".
  * - **The answers to a member have a quota of 1 MiB per second.** Answers up to the size of the member's datagram are
  *   free, so an attacker that uses up the quota cannot suppress acks.
  *
  * These are the exceptions to the limit for unknown peers:
  *
- * | the node may also send                          | at most                    | because                       |
- * | ----------------------------------------------- | -------------------------- | ----------------------------- |
- * | a challenge, or a question about a kept message | one per minute and address | a new member must be verified |
- * | a question, while any peer is missing           | one per 30 s and address   | the source may be that peer   |
+ * | the node may also send                                   | at most                    | because                       |
+ * | -------------------------------------------------------- | -------------------------- | ----------------------------- |
+ * | a verification, or an address query about a kept message | one per minute and address | a new member must be verified |
+ * | an address query, while any peer is `NeverReached`       | one per 30 s and address   | the source may be that peer   |
  *
- * A challenge is a message that tests whether a node exists at an address, such as `VerifyRequest`. A question is a
- * `PathProbe` that asks a source which address it advertises (`paths/detours.ts`). `inbound.ts` explains kept messages.
+ * `inbound.ts` explains kept messages.
  *
  * This file counts those two exceptions. The following traffic is not counted. A forged datagram can cause it, but only
  * towards an address that the node knows, or has known, as that of a member:
  *
- * | the node may also send                                | at most                           | sent by                       |
- * | ----------------------------------------------------- | --------------------------------- | ----------------------------- |
- * | the updates and the probe that fill up an answer      | the free space of its datagram    | `outbox.ts`, `datagrams.ts`   |
- * | a message that is no answer, such as an indirect ping | what its protocol allows          | the protocols                 |
- * | the probes of a check                                 | one check at a time for each peer | `paths/path.ts`               |
- * | an ack to the member that a probe claims to be from   | one for each such probe           | `paths/detours.ts`            |
- * | a probe to the advertised address, during a detour    | one per minute and peer           | `datagrams.ts`                |
- * | a probe while connections to a member fail            | one per second and member         | `paths/stalledConnections.ts` |
+ * | the node may also send                                   | at most                           | sent by                       |
+ * | -------------------------------------------------------- | --------------------------------- | ----------------------------- |
+ * | the updates and the path probe that fill up an answer    | the free space of its datagram    | `outbox.ts`, `datagrams.ts`   |
+ * | a message that is no answer, such as an indirect ping    | what its protocol allows          | the protocols                 |
+ * | the path probes of a check                               | one check at a time for each peer | `paths/path.ts`               |
+ * | an ack to the member that a path probe claims to be from | one for each such probe           | `paths/observedAddresses.ts`  |
+ * | a path probe to an advertised address that is not in use | one per minute and peer           | `datagrams.ts`                |
+ * | a path probe while connections to a member fail          | one per second and member         | `paths/stalledConnections.ts` |
  *
- * A response, and an answer to a member over a connection, need no limit, because the source of a connection cannot be
- * forged. But a one-way message to an unknown peer always needs credit, and only datagrams give credit.
+ * A response, and an answer to a member over a connection, need no limit, because the source address of a connection
+ * cannot be forged. But a one-way message to an unknown peer always needs credit, and only datagrams give credit.
  */
 import type { Address } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/collections/recentMap.ts"
@@ -49,20 +47,20 @@ const mebibyte = 1024 * 1024
 
 /**
  * Maximum number of unknown peers for which the node stores a credit, which is the number of bytes that it may still
- * send to them. The same limit applies to the unknown peers that get a challenge within one minute.
+ * send to them. The same limit applies to the unknown peers that get a verification within one minute.
  */
 const maxUnknownPeers = 1024
 
 /** Maximum credit of an unknown peer, so that an attacker cannot save credit for a burst. */
 const maxCredit = 4096
 
-/** Minimum time between two questions to one source, if the node has kept a message of that source. */
-const questionInterval = 400
+/** Minimum time between two address queries to one source, if the node has kept a message of that source. */
+const queryInterval = 400
 
-/** Minimum time between two questions to one source, in the search for a missing peer. */
+/** Minimum time between two address queries to one source, in the search for a never-reached peer. */
 const searchInterval = 30_000
 
-/** Maximum number of sources that get a question within such an interval. */
+/** Maximum number of sources that get an address query within such an interval. */
 const maxAskedSources = 256
 
 /** A message that the node is about to send. */
@@ -71,7 +69,7 @@ export interface Sending {
   /** The size of the message, without the header of its datagram. */
   readonly size: number
   readonly isToUnknownPeer: boolean
-  readonly isChallenge: boolean
+  readonly isVerification: boolean
   /** The origin of the frame that the message answers, if it is an answer. */
   readonly origin: Origin | undefined
 }
@@ -79,9 +77,9 @@ export interface Sending {
 export class AmplificationLimits {
   /** For each unknown peer: the bytes that it has sent, minus the bytes that it has received. */
   readonly #credits = new RecentMap<Address, number>(maxUnknownPeers)
-  readonly #challenges = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxUnknownPeers })
+  readonly #verifications = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxUnknownPeers })
   readonly #quotas = new RateLimit({ limit: mebibyte, period: 1000, maxKeys: 16_384 })
-  /** The time of the last question to each source, the oldest first. */
+  /** The time of the last query to each source, the oldest first. */
   readonly #askedAt = new RecentMap<Address, number>(maxAskedSources)
 
   /** Called for each datagram of an unknown peer. */
@@ -94,9 +92,9 @@ export class AmplificationLimits {
   // ---------------------------------------------------------------------------
 
   /** Returns whether a message is within the limits. If the node then sends it, it must call `charge`. */
-  allows({ isChallenge, isToUnknownPeer, origin, size, to }: Sending, now: number): boolean {
+  allows({ isVerification, isToUnknownPeer, origin, size, to }: Sending, now: number): boolean {
     if (isToUnknownPeer) {
-      return headerSize + size <= this.#creditOf(to) || (isChallenge && this.#challenges.hasRoom(to, now))
+      return headerSize + size <= this.#creditOf(to) || (isVerification && this.#verifications.hasRoom(to, now))
     }
     return origin?._tag !== "Datagram" || size <= origin.unansweredBytes || this.#quotas.hasRoom(to, now)
   }
@@ -113,44 +111,44 @@ export class AmplificationLimits {
     return this.#credits.get(peer) ?? 0
   }
 
-  /** Uses up credit. A datagram that is larger than the credit also counts as the challenge of this minute. */
+  /** Uses up credit. A datagram that is larger than the credit also counts as the verification of this minute. */
   #chargeUnknownPeer(to: Address, size: number, now: number): void {
     const credit = this.#creditOf(to)
-    if (size > credit) this.#challenges.take(to, 1, now)
+    if (size > credit) this.#verifications.take(to, 1, now)
     if (credit > 0) this.#credits.set(to, Math.max(0, credit - size))
   }
 
   // ---------------------------------------------------------------------------
-  // questions to sources
+  // address queries
   // ---------------------------------------------------------------------------
 
   /**
-   * Counts a question to the source of a kept message. Returns false if the node must not ask now.
+   * Counts an address query to the source of a kept message. Returns false if the node must not ask now.
    *
-   * A question up to the size of the source's datagram uses credit, like any answer. A larger one is allowed only as the
-   * challenge of this minute, even if the source has credit from earlier datagrams.
+   * A query up to the size of the source's datagram uses credit, like any answer. A larger one is allowed only as the
+   * verification of this minute, even if the source has credit from earlier datagrams.
    *
-   * @param size the size of the datagram with the question
+   * @param size the size of the datagram with the query
    */
-  takeQuestion({ source, unansweredBytes }: DatagramOrigin, size: number, now: number): boolean {
+  takeAddressQuery({ source, unansweredBytes }: DatagramOrigin, size: number, now: number): boolean {
     const isAnswerSized = size <= unansweredBytes
     const hasCredit = isAnswerSized && size <= this.#creditOf(source)
-    const isAllowed = hasCredit || this.#challenges.hasRoom(source, now)
-    if (!isAllowed || !this.#isQuestionDue(source, questionInterval, now)) return false
+    const isAllowed = hasCredit || this.#verifications.hasRoom(source, now)
+    if (!isAllowed || !this.#isQueryDue(source, queryInterval, now)) return false
     if (isAnswerSized) this.#chargeUnknownPeer(source, size, now)
-    else this.#challenges.take(source, 1, now)
+    else this.#verifications.take(source, 1, now)
     this.#askedAt.set(source, now)
     return true
   }
 
-  /** Counts a question in the search for a missing peer, which needs no credit. Returns false if it is too early. */
-  takeSearchQuestion(source: Address, now: number): boolean {
-    if (!this.#isQuestionDue(source, searchInterval, now)) return false
+  /** Counts an address query in the search for a never-reached peer, which needs no credit. Returns false if it is too early. */
+  takeSearchQuery(source: Address, now: number): boolean {
+    if (!this.#isQueryDue(source, searchInterval, now)) return false
     this.#askedAt.set(source, now)
     return true
   }
 
-  #isQuestionDue(source: Address, interval: number, now: number): boolean {
+  #isQueryDue(source: Address, interval: number, now: number): boolean {
     const askedAt = this.#askedAt.get(source)
     if (askedAt !== undefined) return now - askedAt >= interval
     if (this.#askedAt.size < maxAskedSources) return true

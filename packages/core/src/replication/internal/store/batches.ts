@@ -9,7 +9,15 @@
  * second the keys to remove. The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may
  * describe entries that were lost when the store was damaged.
  */
-import { fromText, Malformed, numberSize, Reader, sizeOf, toText, Writer } from "../../../internal/encoding/bytes.ts"
+import {
+  fromBinaryString,
+  Malformed,
+  Reader,
+  sizeOf,
+  toBinaryString,
+  varintSize,
+  Writer
+} from "../../../internal/encoding/bytes.ts"
 
 /** Changes that are committed together. */
 export interface Batch {
@@ -28,15 +36,15 @@ export interface StoredBatch extends Batch {
 const kinds = { withoutMeta: 0, consistentMeta: 1, inconsistentMeta: 2 } as const
 
 export const encode = ({ isConsistent = true, meta, puts, removes }: StoredBatch): Uint8Array => {
-  let size = 1 + numberSize(puts.length) + numberSize(removes.length) + (meta === undefined ? 0 : sizeOf(meta))
+  let size = 1 + varintSize(puts.length) + varintSize(removes.length) + (meta === undefined ? 0 : sizeOf(meta))
   for (const [key, record] of puts) size += sizeOf(key) + sizeOf(record)
   for (const key of removes) size += sizeOf(key)
   const kindWithMeta = isConsistent ? kinds.consistentMeta : kinds.inconsistentMeta
   const writer = new Writer(size).byte(meta === undefined ? kinds.withoutMeta : kindWithMeta)
   if (meta !== undefined) writer.bytes(meta)
-  writer.number(puts.length)
+  writer.varint(puts.length)
   for (const [key, record] of puts) writer.bytes(key).bytes(record)
-  writer.number(removes.length)
+  writer.varint(removes.length)
   for (const key of removes) writer.bytes(key)
   return writer.done()
 }
@@ -52,9 +60,9 @@ export const decode = (bytes: Uint8Array): StoredBatch => {
   const kind = reader.byte()
   const meta = kind === kinds.withoutMeta ? undefined : read()
   const puts: Array<readonly [Uint8Array, Uint8Array]> = []
-  for (let left = reader.number(); left > 0; left--) puts.push([read(), read()])
+  for (let left = reader.varint(); left > 0; left--) puts.push([read(), read()])
   const removes: Array<Uint8Array> = []
-  for (let left = reader.number(); left > 0; left--) removes.push(read())
+  for (let left = reader.varint(); left > 0; left--) removes.push(read())
   if (!reader.isAtEnd) throw new Malformed("no bytes after the batch")
   return { puts, removes, meta, isConsistent: kind !== kinds.inconsistentMeta }
 }
@@ -64,7 +72,7 @@ const overhead = 8
 
 /** All committed data of a collection. */
 export class Contents {
-  /** The records, indexed by the entry's key as a string (see `toText`). */
+  /** The records, indexed by the entry's key as a string (see `toBinaryString`). */
   readonly entries = new Map<string, Uint8Array>()
   meta: Uint8Array | undefined
   /** False if the metadata may describe lost entries. Committing new metadata makes it true again. */
@@ -74,12 +82,12 @@ export class Contents {
 
   apply({ isConsistent = true, meta, puts, removes }: StoredBatch): void {
     for (const [key, record] of puts) {
-      const encodedKey = toText(key)
+      const encodedKey = toBinaryString(key)
       this.#remove(encodedKey)
       this.entries.set(encodedKey, record)
       this.bytes += encodedKey.length + record.length + overhead
     }
-    for (const key of removes) this.#remove(toText(key))
+    for (const key of removes) this.#remove(toBinaryString(key))
     if (meta === undefined) return
     this.meta = meta
     this.isConsistent = isConsistent
@@ -115,7 +123,7 @@ export class Contents {
         meta = undefined
         bytes = 0
       }
-      puts.push([fromText(encodedKey), record])
+      puts.push([fromBinaryString(encodedKey), record])
       bytes += encodedKey.length + record.length + overhead
     }
     yield { puts, removes: [], meta, isConsistent }

@@ -1,6 +1,6 @@
 /**
  * The state that the datagrams and the connections of a `SealedTransport` share, and the reporting of refused traffic.
- * To seal a message means to encrypt and authenticate it with a cluster key.
+ * `../../README.md` defines sealing.
  */
 import type * as Effect from "effect/Effect"
 import type { Address } from "../../../Address.ts"
@@ -10,7 +10,7 @@ import type { ClusterKeys } from "./clusterKeys.ts"
 
 /**
  * The steps of the migration to sealed messages, in order: the node accepts sealed traffic, then also sends it, and
- * finally refuses plain traffic.
+ * finally refuses unencrypted traffic.
  */
 export const modes = ["accept", "send", "require"] as const
 
@@ -28,7 +28,7 @@ export interface Sealing {
 
 /** The reasons for refusing a datagram or a connection, each with its log message. */
 const explanations = {
-  PlainPeer:
+  UnencryptedPeer:
     "the message is not sealed. Give the peer the cluster key, and set its option `sealing` (GOSSIP_SEALING) " +
     "to \"send\" or \"require\"",
   UnknownKey: "this node does not have the key of the peer. Give all nodes the same keys",

@@ -17,7 +17,7 @@ const datagramOf = (size: number, source = peer): DatagramOrigin => ({
 
 /** Sends a message if the limits allow it, and returns whether they do. */
 const send = (limits: AmplificationLimits, message: Partial<Sending> & { readonly size: number }, now = 0): boolean => {
-  const sending = { to: peer, isToUnknownPeer: false, isChallenge: false, origin: undefined, ...message }
+  const sending = { to: peer, isToUnknownPeer: false, isVerification: false, origin: undefined, ...message }
   const isAllowed = limits.allows(sending, now)
   if (isAllowed) limits.charge(sending, now)
   return isAllowed
@@ -50,26 +50,26 @@ describe("an unknown peer", () => {
     assert.isFalse(send(limits, { isToUnknownPeer: true, size: 1 }))
   })
 
-  it("gets one challenge per minute without credit", () => {
+  it("gets one verification per minute without credit", () => {
     const limits = new AmplificationLimits()
-    const challenge = { isToUnknownPeer: true, isChallenge: true, size: 50 }
-    const results = [0, 59_999, 60_000].map((now) => send(limits, challenge, now))
+    const verification = { isToUnknownPeer: true, isVerification: true, size: 50 }
+    const results = [0, 59_999, 60_000].map((now) => send(limits, verification, now))
     assert.deepStrictEqual(results, [true, false, true])
   })
 
-  it("gets a question that is larger than its datagram only once per minute, even if it has credit", () => {
+  it("gets an address query that is larger than its datagram only once per minute, even if it has credit", () => {
     const limits = new AmplificationLimits()
     limits.addCredit(peer, 1000)
-    const results = [0, 1000, 60_000].map((now) => limits.takeQuestion(datagramOf(20), 40, now))
+    const results = [0, 1000, 60_000].map((now) => limits.takeAddressQuery(datagramOf(20), 40, now))
     assert.deepStrictEqual(results, [true, false, true])
   })
 
-  it("gets a question of the search only if fewer than 256 others have got one within 30 s", () => {
+  it("gets an address query of the search only if fewer than 256 others have got one within 30 s", () => {
     const limits = new AmplificationLimits()
     for (let port = 1; port <= 256; port++) {
-      assert.isTrue(limits.takeSearchQuestion(Address.makeUnsafe({ host: "192.0.2.1", port }), 0))
+      assert.isTrue(limits.takeSearchQuery(Address.makeUnsafe({ host: "192.0.2.1", port }), 0))
     }
-    assert.isFalse(limits.takeSearchQuestion(peer, 29_999))
-    assert.isTrue(limits.takeSearchQuestion(peer, 30_000))
+    assert.isFalse(limits.takeSearchQuery(peer, 29_999))
+    assert.isTrue(limits.takeSearchQuery(peer, 30_000))
   })
 })

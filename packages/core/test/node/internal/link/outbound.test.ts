@@ -3,14 +3,14 @@ import type { Address } from "../../../../src/Address.ts"
 import { headerSize } from "../../../../src/node/internal/frame.ts"
 import { AmplificationLimits } from "../../../../src/node/internal/link/amplification.ts"
 import type { Origin } from "../../../../src/node/internal/link/answers.ts"
-import { chooseWay, type Facts, Outbound, type Way } from "../../../../src/node/internal/link/outbound.ts"
-import type { Traffic } from "../../../../src/node/internal/link/routes.ts"
+import { chooseSendMode, type Facts, Outbound, type SendMode } from "../../../../src/node/internal/link/outbound.ts"
+import type { ProtocolOptions } from "../../../../src/node/internal/link/routes.ts"
 
 const address = "10.0.0.2:7946" as Address
 const overConnection: Origin = { _tag: "Connection", address, id: "sender", isOpener: false }
 const inDatagram = (): Origin => ({ _tag: "Datagram", source: address, address, senderHash: 1, unansweredBytes: 40 })
 
-describe("the way of a message", () => {
+describe("the send mode of a message", () => {
   const normal: Facts = {
     size: 500,
     room: 1000,
@@ -22,13 +22,13 @@ describe("the way of a message", () => {
     namesOtherMember: false,
     isAlone: false,
     pathLimit: Infinity,
-    isPathCut: false
+    isPathUnreachable: false
   }
-  const datagram: Way = { _tag: "Datagram", isAlone: false }
-  const connection = (name?: string): Way => ({ _tag: "Connection", name })
-  const cut = { pathLimit: 0, isPathCut: true }
+  const datagram: SendMode = { _tag: "Datagram", isAlone: false }
+  const connection = (name?: string): SendMode => ({ _tag: "Connection", name })
+  const unreachable = { pathLimit: 0, isPathUnreachable: true }
 
-  it.each<[string, Partial<Facts>, Way]>([
+  it.each<[string, Partial<Facts>, SendMode]>([
     ["a normal message shares a datagram", {}, datagram],
     ["a message that must travel alone gets its own datagram", { isAlone: true }, { _tag: "Datagram", isAlone: true }],
     [
@@ -51,15 +51,15 @@ describe("the way of a message", () => {
     ],
     [
       "a message for an earlier member at the address never opens a connection",
-      { name: "old", namesOtherMember: true, ...cut },
+      { name: "old", namesOtherMember: true, ...unreachable },
       { _tag: "DatagramForOtherMember" }
     ],
     ["an answer goes to whoever has asked", { name: "old", namesOtherMember: true, origin: inDatagram() }, datagram],
     ["a datagram may be as large as the limit of the path", { pathLimit: headerSize + 500 }, datagram],
     ["a larger message takes a connection", { pathLimit: headerSize + 499, name: "n1" }, connection("n1")],
     ["all messages take a connection if UDP is blocked", { pathLimit: 0, isAlone: true }, connection()],
-    ["both ways are tried if nothing reaches the peer", cut, { _tag: "ConnectionAndDatagram", isAlone: false }]
-  ])("%s", (_title, facts, expected) => assert.deepStrictEqual(chooseWay({ ...normal, ...facts }), expected))
+    ["both ways are tried if nothing reaches the peer", unreachable, { _tag: "ConnectionAndDatagram", isAlone: false }]
+  ])("%s", (_title, facts, expected) => assert.deepStrictEqual(chooseSendMode({ ...normal, ...facts }), expected))
 })
 
 describe("Outbound", () => {
@@ -68,7 +68,7 @@ describe("Outbound", () => {
     readonly member?: string | undefined
     readonly origin?: Origin
     readonly pathLimit?: number
-    readonly isCut?: boolean
+    readonly isUnreachable?: boolean
     readonly isEssential?: boolean
     /** Whether the protocol gives no message a special treatment, like the protocol of a user. */
     readonly listsNoTags?: boolean
@@ -95,7 +95,7 @@ describe("Outbound", () => {
       limits: new AmplificationLimits(),
       paths: () => ({
         limit: () => given.pathLimit ?? Infinity,
-        isCut: () => given.isCut === true,
+        isUnreachable: () => given.isUnreachable === true,
         onPingSent: () => events.push("ping")
       }),
       outbox: {
@@ -108,13 +108,13 @@ describe("Outbound", () => {
       },
       counters: { message: () => events.push("counted"), drop: (reason) => events.push(reason) }
     })
-    const tags = given.listsNoTags === true ? {} : { alone: ["Verify"], challenges: ["Verify"], probes: ["Ping"] }
-    const protocol = { name: "test", ...tags, isEssential: given.isEssential } as unknown as Traffic
-    const endpoint = { protocol, backlog: 0 }
+    const tags = given.listsNoTags === true ? {} : { alone: ["Verify"], verifications: ["Verify"], probes: ["Ping"] }
+    const protocol = { name: "test", ...tags, isEssential: given.isEssential } as unknown as ProtocolOptions
+    const attached = { protocol, backlog: 0 }
     const takeEvents = () => events.splice(0).join(", ")
     return {
       send: (_tag: string, name?: string) => {
-        outbound.send(endpoint, address, { _tag }, name)
+        outbound.send(attached, address, { _tag }, name)
         return takeEvents()
       },
       gossip: () => {
@@ -138,12 +138,12 @@ describe("Outbound", () => {
       ["1 alone to member"]
     ],
     ["takes a connection if datagrams get lost", { pathLimit: 0 }, ["Ping", "n1"], ["1 connection to n1"]],
-    ["tries both ways", { pathLimit: 0, isCut: true }, ["News"], ["1 connection to member", "1 shared"]]
+    ["tries both ways", { pathLimit: 0, isUnreachable: true }, ["News"], ["1 connection to member", "1 shared"]]
   ])("%s", (_title, given, message, expected) => {
     assert.sameMembers(make(given).send(...message).split(", "), ["counted", ...expected])
   })
 
-  it("uses up the one challenge of an unknown peer only with a challenge that it sends", () => {
+  it("uses up the one verification of an unknown peer only with a verification that it sends", () => {
     const { send } = make({ member: undefined, isEssential: true })
     send("News")
     assert.include(send("Verify"), "alone")

@@ -73,7 +73,7 @@ describe("a handshake", () => {
       const end = yield* connect(attacker, server)
       yield* end.write(flip(toClient.bytes(), index))
       assert.deepStrictEqual([...end.bytes()], [[0xe7, 3], [0xe7, 2]][index] ?? [0xe7, 1])
-      assert.strictEqual(server.refusals[index], ["PlainPeer", "ForeignVersion"][index] ?? "UnknownKey")
+      assert.strictEqual(server.refusals[index], ["UnencryptedPeer", "ForeignVersion"][index] ?? "UnknownKey")
       assert.isDefined(end.code)
     }
     assert.deepStrictEqual([keyPairs, server.accepted], [0, []])
@@ -98,7 +98,7 @@ describe("a handshake", () => {
     const keyPair = () => ({ publicKey: new Uint8Array(32), sharedSecret: () => new Uint8Array(32) })
     const weak = yield* Effect.provideService(start(0), Cipher, { ...cipher, keyPair })
     const node = yield* Effect.provideService(start(1), Cipher, cipher)
-    assert.strictEqual(yield* reasonTagOf(connect(weak, node)), "Refused")
+    assert.strictEqual(yield* reasonTagOf(connect(weak, node)), "NotAccepted")
     assert.strictEqual(yield* reasonTagOf(connect(node, weak)), "NotAuthenticated")
     assert.deepStrictEqual(node.refusals, ["BadSeal", "BadSeal"])
   })

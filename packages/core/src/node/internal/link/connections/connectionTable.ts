@@ -2,10 +2,9 @@
  * Keeps the connections of a node. The table reads their records, limits their number and their memory, and closes the
  * unused ones. `connections.ts` adds them.
  *
- * The node that connects is the opener, and the other one is the acceptor. Each connection has a purpose, which its
- * opener names in the handshake. The purposes form two groups with separate limits. The group `protocols` has the
- * node's own purposes, such as `control` for pings and `bulk` for large data. The group `calls` has the purposes of
- * `LocalNode.serve`, such as remote procedure calls.
+ * `../README.md` defines opener, acceptor and purpose. The purposes form two groups with separate limits. The group
+ * `protocols` has the node's own purposes, such as `control` for pings and `bulk` for large data. The group `calls` has
+ * the purposes of `LocalNode.serve`, such as remote procedure calls.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -16,7 +15,15 @@ import { logFailure } from "../../../../internal/errors/logFailure.ts"
 import { ReportDefect } from "../../../../internal/errors/reportDefect.ts"
 import type { Peer } from "../../../Protocol.ts"
 import type { Failure } from "../paths/stalledConnections.ts"
-import { type Connection, empty, type End, ended, type Handlers, type Runtime, tickInterval } from "./connection.ts"
+import {
+  type Connection,
+  empty,
+  ended,
+  type EndReason,
+  type Handlers,
+  type Runtime,
+  tickInterval
+} from "./connection.ts"
 import { inquiryPurpose, type Target, watchPurpose } from "./handshake.ts"
 import { RecordType } from "./records.ts"
 
@@ -177,7 +184,7 @@ export const makeTable = (
   }
 
   /** Runs `opening`, and then passes each record to the handlers until the connection ends. */
-  const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
+  const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, EndReason, Scope.Scope>) => {
     const onDefect = logDefect(target.purpose)
     const maxSize = target.purpose === watchPurpose ? maxWatchRecordSize : maxRequestSize
     const read = Effect.flatMap(Effect.suspend(() => connection.read(maxSize)), handlers.onRecord)

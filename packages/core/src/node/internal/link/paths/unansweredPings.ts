@@ -1,8 +1,8 @@
 /**
- * Watches the pings of the protocols. A ping is a small message that a live peer answers at once, so a missing answer is
+ * Watches the pings of the protocols. A live peer answers a ping at once, so an unanswered ping is
  * a reason to check the path. If the ping was in a small datagram, any message from the peer counts as the answer.
  *
- * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a probe. The
+ * A ping can travel in a large datagram. Its answer then also shows that this size arrives, which saves a path probe. The
  * node must not take a lost size for one that has arrived, so the size counts only under two conditions:
  *
  * - Only one datagram has gone to the peer since the protocol has sent the ping. A turn can produce several datagrams,
@@ -15,8 +15,8 @@
  */
 import type { Address } from "../../../../Address.ts"
 import { RecentMap } from "../../../../internal/collections/recentMap.ts"
-import type { Traffic } from "../routes.ts"
-import { safeSize } from "./path.ts"
+import type { ProtocolOptions } from "../routes.ts"
+import { baseMtu } from "./path.ts"
 import type { ReadonlyPeerAddresses } from "./peerAddresses.ts"
 import type { Size } from "./probes.ts"
 
@@ -26,7 +26,7 @@ const answerTimeout = 400
 /** Maximum number of peers whose answers the node awaits. */
 const maxPeers = 4096
 
-export type PingingProtocol = Pick<Traffic, "name" | "repeatsProbes">
+export type PingingProtocol = Pick<ProtocolOptions, "name" | "repeatsProbes">
 
 interface Ping {
   readonly sentAt: number
@@ -74,7 +74,7 @@ export class UnansweredPings {
     const ping = this.#waiting.get(to)
     if (ping === undefined) return
     ping.datagrams++
-    if (size > safeSize) ping.largeSize = Math.max(ping.largeSize ?? size, size)
+    if (size > baseMtu) ping.largeSize = Math.max(ping.largeSize ?? size, size)
   }
 
   onMessageReceived(from: Address, protocolName: string): void {
