@@ -11,7 +11,7 @@ import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import { suspicionTimeout } from "../../src/membership/internal/detection/suspicionTimeout.ts"
-import { spreadTime } from "../../src/membership/internal/spreading/updateGossip.ts"
+import { spreadTime } from "../../src/membership/internal/dissemination/updateGossip.ts"
 import * as DetectorInvariants from "../support/detectorInvariants.ts"
 import type * as MembershipSuite from "./suite/MembershipSuite.ts"
 

@@ -85,7 +85,7 @@ export interface SyncParts {
   readonly nameAt: BaseMachine["nameAt"]
 }
 
-export class TableSync {
+export class PushPullSync {
   readonly #parts: SyncParts
   readonly #settings: SyncSettings
   #differsSince: number | undefined

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { type Action, endingOf, type Evidence } from "../../../../src/membership/internal/swim/probeEnding.ts"
+import { type Action, outcomeOf, type Evidence } from "../../../../src/membership/internal/swim/probeOutcome.ts"
 
 /** A periodic probe that the target has not answered, although all three relays have sent a nack. */
 const failed: Evidence = {
@@ -59,9 +59,9 @@ describe("the end of a probe", () => {
       suspect
     ]
   ])("%s", (_, evidence, periodic, check, onDemand) => {
-    assert.deepStrictEqual(endingOf({ ...failed, ...evidence, kind: "Periodic" }).actions, periodic)
-    assert.deepStrictEqual(endingOf({ ...failed, ...evidence, kind: "Check" }).actions, check)
-    assert.deepStrictEqual(endingOf({ ...failed, ...evidence, kind: "OnDemand" }).actions, onDemand)
+    assert.deepStrictEqual(outcomeOf({ ...failed, ...evidence, kind: "Periodic" }).actions, periodic)
+    assert.deepStrictEqual(outcomeOf({ ...failed, ...evidence, kind: "Check" }).actions, check)
+    assert.deepStrictEqual(outcomeOf({ ...failed, ...evidence, kind: "OnDemand" }).actions, onDemand)
   })
 })
 
@@ -78,14 +78,14 @@ describe("the local health", () => {
     ["does not suffer from a failed probe of the application", { kind: "OnDemand", nacks: 0 }, 0],
     ["does not gain from an answered check", { kind: "Check", answer: "AckByStream" }, 0]
   ])("%s", (_, evidence, change) => {
-    assert.strictEqual(endingOf({ ...failed, ...evidence }).healthChange, change)
+    assert.strictEqual(outcomeOf({ ...failed, ...evidence }).healthChange, change)
   })
 })
 
 it.each(["Periodic", "Check", "OnDemand"] as const)(
   "the metric counts each result of a probe of the kind %s",
   (kind) => {
-    assert.strictEqual(endingOf({ ...failed, kind, answer: "AckByStream" }).result, "stream")
-    assert.strictEqual(endingOf({ ...failed, kind }).result, "failed")
+    assert.strictEqual(outcomeOf({ ...failed, kind, answer: "AckByStream" }).result, "stream")
+    assert.strictEqual(outcomeOf({ ...failed, kind }).result, "failed")
   }
 )

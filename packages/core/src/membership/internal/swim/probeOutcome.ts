@@ -54,7 +54,7 @@ export interface Evidence {
 
 export type Action = "ReportAnswer" | "ReportNoAnswer" | "Suspect" | "WarnOfAddress" | "Repeat"
 
-export interface Ending {
+export interface Outcome {
   /** The label under which the metric `gossip_probes` counts the probe. */
   readonly result: "stream" | "failed"
   /** The change of the local health score, in which a higher score is worse. */
@@ -65,7 +65,7 @@ export interface Ending {
 /** How long after its refutation this node does not suspect an unreachable member again, in milliseconds. */
 const unreachableTime = 10 * 60_000
 
-export const endingOf = (evidence: Evidence): Ending => {
+export const outcomeOf = (evidence: Evidence): Outcome => {
   const { answer, isGone, kind } = evidence
   const isPeriodic = kind === "Periodic"
   if (answer === "AckByStream") {

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
-import { TransmitQueue } from "../../../../src/membership/internal/spreading/transmitQueue.ts"
+import { TransmitQueue } from "../../../../src/membership/internal/dissemination/transmitQueue.ts"
 import { between } from "../../../support/arbitraries.ts"
 import { scaled } from "../../../support/scale.ts"
 
