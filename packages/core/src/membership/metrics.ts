@@ -15,7 +15,7 @@ import * as Metric from "effect/Metric"
 
 /**
  * Probes of the failure detector, by `result`. `direct`: the member acked a direct probe.
- * `indirect`: it acked an indirect probe. `stream`: it acked only over a connection. `failed`: no ack arrived.
+ * `indirect`: it acked an indirect probe. `tcp`: it acked only over a connection. `failed`: no ack arrived.
  * `refused`: no ack arrived after its port had refused a connection, so it is dead without a suspicion timeout.
  *
  * @category metrics

@@ -6,7 +6,7 @@
  *
  * | situation                           | `Periodic`          | `Check`   | `OnDemand`          |
  * | ----------------------------------- | ------------------- | --------- | ------------------- |
- * | the target has acked over a stream  | answer              | answer    | answer              |
+ * | the target has acked over TCP       | answer              | answer    | answer              |
  * | the target is dead or has left      | -                   | -         | -                   |
  * | the target has a new incarnation    | -                   | -         | repeat the probe    |
  * | the target is unreachable           | warn                | no answer | warn, and no answer |
@@ -16,7 +16,7 @@
  * is _unreachable_ if it runs, but never answers this node, for example because it advertises a wrong address.
  *
  * Only a periodic probe reaches this table if its target is dead or has left. `probing.ts` discards the other kinds in
- * that case, even after an ack over a stream.
+ * that case, even after an ack over TCP.
  */
 
 /**
@@ -29,11 +29,11 @@ export type ProbeKind = "Periodic" | "Check" | "OnDemand"
 /**
  * The best answer that a probe has got so far.
  *
- * - `Refused`: the host of the target has refused the stream, as it does after the process has ended.
- * - `AckByStream`: the target has acked over a connection. The probe stays open, because a datagram may still follow.
+ * - `Refused`: the host of the target has refused the TCP connection, as it does after the process has ended.
+ * - `AckByTcp`: the target has acked over a connection. The probe stays open, because a datagram may still follow.
  * - `AckByDatagram`: the target has acked, directly or through a relay. This settles the probe at once.
  */
-export type Answer = "None" | "Refused" | "AckByStream" | "AckByDatagram"
+export type Answer = "None" | "Refused" | "AckByTcp" | "AckByDatagram"
 
 /** The facts that the node knows when the time of a probe is up. */
 export interface Evidence {
@@ -56,7 +56,7 @@ export type Action = "ReportAnswer" | "ReportNoAnswer" | "Suspect" | "WarnOfAddr
 
 export interface Outcome {
   /** The label under which the metric `gossip_probes` counts the probe. */
-  readonly result: "stream" | "failed"
+  readonly result: "tcp" | "failed"
   /** The change of the local health score, in which a higher score is worse. */
   readonly healthChange: number
   readonly actions: ReadonlyArray<Action>
@@ -68,8 +68,8 @@ const unreachableTime = 10 * 60_000
 export const outcomeOf = (evidence: Evidence): Outcome => {
   const { answer, isGone, kind } = evidence
   const isPeriodic = kind === "Periodic"
-  if (answer === "AckByStream") {
-    return { result: "stream", healthChange: isPeriodic ? -1 : 0, actions: ["ReportAnswer"] }
+  if (answer === "AckByTcp") {
+    return { result: "tcp", healthChange: isPeriodic ? -1 : 0, actions: ["ReportAnswer"] }
   }
   // A member that is gone need not answer, so the failure says nothing about this node either.
   if (isGone) return { result: "failed", healthChange: 0, actions: [] }

@@ -254,7 +254,7 @@ describe("sync messages", () => {
     assert.isUndefined(node.statusOf(1))
   })
 
-  it("a sync message on a stream is refused if it is not a request", () => {
+  it("a sync message on a connection is refused if it is not a request", () => {
     const node = new SwimNode()
     assert.isUndefined(node.ask(peer(1).alive))
     assert.isUndefined(node.ask({ _tag: "SyncResponse", id: "n9", address: addressOf(9), table: 0 }))

@@ -91,7 +91,7 @@ describe("a large cluster", () => {
     node.live(7000)
     assert.strictEqual(node.statusOf(1), "Dead")
     assert.lengthOf(node.messages("PingRequest"), 3)
-    assert.lengthOf(node.streamProbes, 1)
+    assert.lengthOf(node.tcpPings, 1)
   })
 
   it("a suspect that answers the single message is told of the suspicion", () => {

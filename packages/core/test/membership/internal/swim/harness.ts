@@ -23,12 +23,12 @@ export class SwimNode extends TestNode<DetectorMachine<SwimDetector>> {
     if (peers !== undefined) this.clear()
   }
 
-  /** Recorded requests for a sync. The recorded stream probes are in `streamProbes`. */
+  /** Recorded requests for a sync. The recorded TCP pings are in `tcpPings`. */
   get syncs(): Array<Requested> {
     return this.requests.filter(({ message }) => message._tag !== "Ping")
   }
 
-  get streamProbes(): Array<Requested> {
+  get tcpPings(): Array<Requested> {
     return this.requests.filter(({ message }) => message._tag === "Ping")
   }
 

@@ -23,8 +23,8 @@ describe("the end of a probe", () => {
     ["suspects a silent target, unless the probe is only a check", {}, suspect, ["ReportNoAnswer"], suspect],
     ["does not take a refusal as an answer", { answer: "Refused" }, suspect, ["ReportNoAnswer"], suspect],
     [
-      "takes an ack over a stream as an answer",
-      { answer: "AckByStream", hasNewIncarnation: true },
+      "takes an ack over TCP as an answer",
+      { answer: "AckByTcp", hasNewIncarnation: true },
       ["ReportAnswer"],
       ["ReportAnswer"],
       ["ReportAnswer"]
@@ -72,11 +72,11 @@ describe("the local health", () => {
     ["worsens by one if no nack can clear this node", { expectedNacks: 0, nacks: 0 }, 1],
     ["worsens also if the target has a new incarnation", { nacks: 0, hasNewIncarnation: true }, 3],
     ["improves after a refusal, although the relays were killed too", { answer: "Refused", nacks: 0 }, -1],
-    ["improves after an ack over a stream", { answer: "AckByStream", nacks: 0 }, -1],
+    ["improves after an ack over TCP", { answer: "AckByTcp", nacks: 0 }, -1],
     ["stays the same if the target is gone", { isGone: true, nacks: 0 }, 0],
     ["does not suffer from a failed check", { kind: "Check", nacks: 0 }, 0],
     ["does not suffer from a failed probe of the application", { kind: "OnDemand", nacks: 0 }, 0],
-    ["does not gain from an answered check", { kind: "Check", answer: "AckByStream" }, 0]
+    ["does not gain from an answered check", { kind: "Check", answer: "AckByTcp" }, 0]
   ])("%s", (_, evidence, change) => {
     assert.strictEqual(outcomeOf({ ...failed, ...evidence }).healthChange, change)
   })
@@ -85,7 +85,7 @@ describe("the local health", () => {
 it.each(["Periodic", "Check", "OnDemand"] as const)(
   "the metric counts each result of a probe of the kind %s",
   (kind) => {
-    assert.strictEqual(outcomeOf({ ...failed, kind, answer: "AckByStream" }).result, "stream")
+    assert.strictEqual(outcomeOf({ ...failed, kind, answer: "AckByTcp" }).result, "tcp")
     assert.strictEqual(outcomeOf({ ...failed, kind }).result, "failed")
   }
 )

@@ -331,46 +331,46 @@ describe("suspects", () => {
   })
 })
 
-describe("stream probes", () => {
-  it("a stream probe starts together with the indirect probes, and prevents a suspicion if it succeeds", () => {
+describe("TCP pings", () => {
+  it("a TCP ping starts together with the indirect probes, and prevents a suspicion if it succeeds", () => {
     const node = new SwimNode({ peers: 5 })
     const { index, message, to } = target(node)
     node.advance(350)
-    assert.deepStrictEqual(node.streamProbes, [])
+    assert.deepStrictEqual(node.tcpPings, [])
     node.advance(200)
-    const [stream] = node.streamProbes
-    assert.strictEqual(stream!.to, to)
-    assert.deepStrictEqual(stream!.message, message)
-    node.answer(stream!, { _tag: "Ack", nonce: message.nonce, table: node.tableHash })
+    const [tcpPing] = node.tcpPings
+    assert.strictEqual(tcpPing!.to, to)
+    assert.deepStrictEqual(tcpPing!.message, message)
+    node.answer(tcpPing!, { _tag: "Ack", nonce: message.nonce, table: node.tableHash })
     node.advance(500)
     assert.strictEqual(node.statusOf(index), "Alive")
-    assert.deepStrictEqual([node.countOf("probes stream"), node.countOf("probes failed")], [1, 0])
+    assert.deepStrictEqual([node.countOf("probes tcp"), node.countOf("probes failed")], [1, 0])
     assert.strictEqual(node.machine.localHealth, 0)
   })
 
-  it("a probe is not counted as a stream probe if an ack also arrives by datagram", () => {
+  it("a probe does not get the result `tcp` if an ack also arrives by datagram", () => {
     const node = new SwimNode({ peers: 5 })
     const { message, to } = target(node)
     node.advance(500)
-    node.answer(node.streamProbes[0]!, { _tag: "Ack", nonce: message.nonce })
+    node.answer(node.tcpPings[0]!, { _tag: "Ack", nonce: message.nonce })
     node.receive({ _tag: "Ack", nonce: message.nonce }, to)
     node.advance(500)
-    assert.deepStrictEqual([node.countOf("probes stream"), node.countOf("probes indirect")], [0, 1])
+    assert.deepStrictEqual([node.countOf("probes tcp"), node.countOf("probes indirect")], [0, 1])
     assert.deepStrictEqual(node.logs, [])
   })
 
-  it("a stream probe does not prevent a suspicion if it fails or returns an unexpected response", () => {
+  it("a TCP ping does not prevent a suspicion if it fails or returns an unexpected response", () => {
     for (const answer of [undefined, { _tag: "Ack", nonce: 1 }, peer(1).alive] as const) {
       const node = new SwimNode({ peers: 5 })
       const { index } = target(node)
       node.advance(500)
-      node.answer(node.streamProbes[0]!, answer, "unreachable")
+      node.answer(node.tcpPings[0]!, answer, "unreachable")
       node.advance(500)
       assert.strictEqual(node.statusOf(index), "Suspect")
     }
   })
 
-  it("a stream probe has no effect if it succeeds after the probe has failed", () => {
+  it("a TCP ping has no effect if it succeeds after the probe has failed", () => {
     const node = new SwimNode({ peers: 5 })
     // The tables differ for so long that the next comparison of their hashes starts a sync.
     const ping = { _tag: "Ping", nonce: 7, target: "n0", table: 1 } as const
@@ -380,28 +380,28 @@ describe("stream probes", () => {
 
     const { index, message, to } = target(node)
     node.advance(1000)
-    node.answer(node.streamProbes[0]!, { _tag: "Ack", nonce: message.nonce, table: ping.table })
+    node.answer(node.tcpPings[0]!, { _tag: "Ack", nonce: message.nonce, table: ping.table })
     assert.strictEqual(node.statusOf(index), "Suspect")
-    assert.strictEqual(node.countOf("probes stream") + node.countOf("syncs failed"), 0)
+    assert.strictEqual(node.countOf("probes tcp") + node.countOf("syncs failed"), 0)
     assert.lengthOf(node.syncs, 0)
 
     node.receive(ping, to)
     assert.lengthOf(node.syncs, 1, "the same hash in a ping starts a sync")
   })
 
-  it("a stream probe is not sent if `streamProbe` is false, or while eight others are open", () => {
-    const off = new SwimNode({ peers: 5, settings: { streamProbe: false } })
+  it("a TCP ping is not sent if `tcpPings` is false, or while eight others are open", () => {
+    const off = new SwimNode({ peers: 5, settings: { tcpPings: false } })
     off.advance(20_000)
-    assert.deepStrictEqual(off.streamProbes, [])
+    assert.deepStrictEqual(off.tcpPings, [])
     const node = new SwimNode({ peers: 20, settings: { localHealthMax: 1 } })
     node.advance(15_000)
-    assert.strictEqual(node.streamProbes.length, 8)
+    assert.strictEqual(node.tcpPings.length, 8)
     for (const exchange of node.takeRequests()) node.answer(exchange, undefined, "it timed out")
     node.advance(2000)
-    assert.strictEqual(node.streamProbes.length, 2)
+    assert.strictEqual(node.tcpPings.length, 2)
   })
 
-  it("a stream probe is answered by its target, and refused by other nodes", () => {
+  it("a TCP ping is answered by its target, and refused by other nodes", () => {
     const node = new SwimNode({ peers: 3 })
     const ping = { _tag: "Ping", nonce: 7, target: "n0", table: 0 } as const
     assert.deepStrictEqual(node.ask(ping), { _tag: "Ack", nonce: 7, table: node.tableHash })
