@@ -34,9 +34,9 @@ import { Strategy } from "./Strategy.ts"
 export const Options = Schema.Struct({
   /**
    * Number of additional peers to which each node announces a rumor, 0 to 100. Default: 2. The total is
-   * `ceil(ln n) + extra` peers. With a higher value, fewer nodes miss a rumor when datagrams are lost.
+   * `ceil(ln n) + extraAnnouncements` peers. With a higher value, fewer nodes miss a rumor when datagrams are lost.
    */
-  extra: integer(2, { minimum: 0, maximum: 100 }),
+  extraAnnouncements: integer(2, { minimum: 0, maximum: 100 }),
   /**
    * - `announced` (default): a node only requests rumors that a peer has announced. If there are no rumors, nodes send
    *   nothing.

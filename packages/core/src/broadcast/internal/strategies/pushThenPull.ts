@@ -28,7 +28,7 @@ import * as kinds from "./kinds.ts"
 
 /** The decoded `PushThenPull.Options`, which explains each field. `roundInterval` is in milliseconds. */
 interface Settings {
-  readonly extra: number
+  readonly extraAnnouncements: number
   readonly pull: "announced" | "always"
   readonly roundInterval: number
 }
@@ -119,7 +119,7 @@ class PushThenPull implements StrategyInstance {
         for (const peer of selector.next(1)) this.#host.push(peer.address, rumor, { counter: age })
       } else if (this.#settings.pull === "announced") {
         this.#active.delete(rumor.id)
-        this.#host.lazyPush(rumor, lazyPushes(members.size + 1, this.#settings.extra))
+        this.#host.lazyPush(rumor, lazyPushes(members.size + 1, this.#settings.extraAnnouncements))
       } else if (round - arrivedIn > 2 * pullRounds(pushing)) {
         // The rumor outlasts its pull phase here, so that `#pull` still lists it for the peers that have got it later.
         this.#active.delete(rumor.id)
