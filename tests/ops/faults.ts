@@ -132,7 +132,7 @@ const connections = Effect.fnUntraced(function*(application: Application) {
 const stalls = Effect.fnUntraced(function*(application: Application) {
   const { assertLog, cluster, expect } = yield* threeMachines(application, 4)
   yield* cluster.node("c").signal("SIGSTOP")
-  yield* expect("a frozen process", "Silent", /stalled/)
+  yield* expect("a frozen process", "Unresponsive", /stalled/)
   yield* cluster.node("c").signal("SIGCONT")
   yield* cluster.node("c").signal("SIGUSR2")
   yield* expect("a stalled process", "Stalled", /c stood still/)

@@ -17,8 +17,8 @@ export const documentOf = (
     ...rest
   }).document
 
-export const overviewOf = (documents: ReadonlyArray<Status.Document>, silent: ReadonlyArray<string> = []) =>
+export const overviewOf = (documents: ReadonlyArray<Status.Document>, unresponsive: ReadonlyArray<string> = []) =>
   Overview.compare(
     documents.map((document) => ({ document, askedAt: document.writtenAt, receivedAt: document.writtenAt })),
-    silent.map((name) => ({ name, reason: "it has not answered" }))
+    unresponsive.map((name) => ({ name, reason: "it has not answered" }))
   )

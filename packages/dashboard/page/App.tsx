@@ -63,7 +63,7 @@ const Content = ({ feed, state }: { readonly feed: Atoms.Feed; readonly state: P
       return (
         <div className="card notice" role="status">
           <h2>{error === undefined ? "Asking the nodes…" : "No data yet"}</h2>
-          <p>{error?.message ?? "Each node sends its status. A silent node can delay this by a few seconds."}</p>
+          <p>{error?.message ?? "Each node sends its status. An unresponsive node can delay this by a few seconds."}</p>
           {error !== undefined && <p>The page tries again every second.</p>}
         </div>
       )

@@ -65,7 +65,7 @@ describe("rates", () => {
 })
 
 describe("nodes", () => {
-  it("keeps the last report of a silent node, and marks it as old", () => {
+  it("keeps the last report of an unresponsive node, and marks it as old", () => {
     const history = after(overviews.problems(0), overviews.problems(7))
     const { report, seenAs, view } = nodesOf(history).find(({ name }) => name === "shop-4")!
     assert.isUndefined(view)

@@ -34,7 +34,7 @@ export const report = (name: string, tick: number, fields: Partial<Status.Docume
 
 export const overviewOf = (...reports: ReadonlyArray<Overview.Report>): Overview.Document => ({
   reports,
-  silent: [],
+  unresponsive: [],
   problems: []
 })
 
@@ -48,7 +48,7 @@ interface Scene {
   readonly zoneOf?: (index: number) => string
   readonly sees?: (observer: number, member: number) => MemberStatus
   /** These nodes answer only in the first overview. */
-  readonly silent?: ReadonlyArray<number>
+  readonly unresponsive?: ReadonlyArray<number>
   readonly problems?: ReadonlyArray<Status.Problem>
   readonly fields?: (index: number) => Partial<Status.Document>
 }
@@ -56,15 +56,15 @@ interface Scene {
 const cluster = (scene: Scene) => (tick: number): Overview.Document => {
   const { fields, nameOf = (index) => `shop-${index + 1}`, problems = [], sees = (): MemberStatus => "Alive", size } =
     scene
-  const silent = tick === 0 ? [] : scene.silent ?? []
+  const unresponsive = tick === 0 ? [] : scene.unresponsive ?? []
   const all = range(size)
   const addressOf = (index: number) => `10.0.${index >> 6}.${10 + index % 64}:7946`
   const counter = (rate: number) => Math.round(rate * (1000 + tick + Math.sin(tick) / 3))
   const hostOf = (shard: number) => {
     const host = (Math.imul(shard * shard + 7, 0x9e3779b1) >>> 8) % size
-    return silent.includes(host) && sees(0, host) === "Dead" ? shard % 2 : host
+    return unresponsive.includes(host) && sees(0, host) === "Dead" ? shard % 2 : host
   }
-  const reports = all.filter((index) => !silent.includes(index)).map((index) =>
+  const reports = all.filter((index) => !unresponsive.includes(index)).map((index) =>
     report(nameOf(index), tick, {
       address: addressOf(index),
       settings: {
@@ -123,8 +123,8 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
           active: 58 + 5 * index,
           commits: counter(6),
           commitMillis: 23 * (1000 + tick),
-          overdueTimers: silent.length * 3,
-          refusedWrites: index === 2 ? silent.length : 0
+          overdueTimers: unresponsive.length * 3,
+          refusedWrites: index === 2 ? unresponsive.length : 0
         }
       },
       events: all.slice(0, 40).flatMap((member) => {
@@ -145,10 +145,10 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
       propagation: index > 0 ? [] : range(8).map((step) => ({
         at: start - (8 - step) * 30_000,
         members: size - 1,
-        reached: size - 1 - silent.length,
+        reached: size - 1 - unresponsive.length,
         p50: 3 + size / 8 + Math.sin(step * 2),
         p99: 9 + size / 3 + 3 * Math.cos(step),
-        late: silent.map((member) => ({ name: nameOf(member) }))
+        late: unresponsive.map((member) => ({ name: nameOf(member) }))
       })),
       ...fields?.(index)
     })
@@ -156,7 +156,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
   return {
     reports,
     problems,
-    silent: silent.map((index) => ({ name: nameOf(index), reason: "it has not answered within 2 s" }))
+    unresponsive: unresponsive.map((index) => ({ name: nameOf(index), reason: "it has not answered within 2 s" }))
   }
 }
 
@@ -187,7 +187,7 @@ export const overviews = {
   medium: cluster({ size: 14 }),
   problems: cluster({
     size: 5,
-    silent: [3, 4],
+    unresponsive: [3, 4],
     sees: (observer, member) => member === 4 ? "Dead" : member === 3 && observer < 2 ? "Suspect" : "Alive",
     problems: [{
       kind: "WrongKey",
@@ -208,16 +208,16 @@ export const overviews = {
     problems: [split(["shop-2", "shop-4"])]
   }),
   empty: (tick: number) => overviewOf(report("shop-1", tick)),
-  silent: (): Overview.Document => ({
+  unresponsive: (): Overview.Document => ({
     reports: [],
-    silent: [{ name: "http://10.0.0.10:8080", reason: "it refuses" }],
+    unresponsive: [{ name: "http://10.0.0.10:8080", reason: "it refuses" }],
     problems: []
   }),
   large: cluster({
     size: 200,
     nameOf: podName,
     zoneOf: (index) => `eu-central-1${"abc"[index % 3]}`,
-    silent: [16, 90],
+    unresponsive: [16, 90],
     sees: (observer, member) =>
       member === 90 ? "Suspect" : (observer % 5 === 3) === (member % 5 === 3) && member !== 16 ? "Alive" : "Dead",
     problems: [

@@ -93,8 +93,8 @@ export const states: Record<string, State> = {
   split: { source: () => ticking(overviews.split), reach: charts },
   stale: { source: () => ticking(overviews.healthy, 3), reach: text("This data is") },
   empty: { source: () => ticking(overviews.empty), reach: text("No problems") },
-  silent: { source: () => ticking(overviews.silent), reach: text("No node answers") },
-  large: { source: () => ticking(overviews.large), reach: text("Silent for") },
+  unresponsive: { source: () => ticking(overviews.unresponsive), reach: text("No node answers") },
+  large: { source: () => ticking(overviews.large), reach: text("Unresponsive for") },
   hostile: { source: () => ticking(overviews.hostile), reach: charts }
 }
 

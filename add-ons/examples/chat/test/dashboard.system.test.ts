@@ -44,7 +44,7 @@ it.live.runIf(hasBrowser)("the dashboard shows how the shards of a killed proces
         assert.isAtLeast(sum(hosts.map(({ arrived }) => arrived)), before[1]!.hosted)
       })
       const region = (name: string) => page.getByRole("region", { name })
-      await region("Members").getByRole("row", { name: new RegExp(`${victim.name}.*Dead.*Silent for`) }).waitFor()
+      await region("Members").getByRole("row", { name: new RegExp(`${victim.name}.*Dead.*Unresponsive for`) }).waitFor()
       await region("Events").getByText(new RegExp(`${victim.name} .*died`)).first().waitFor()
       await region("Problems").getByRole("button", { name: victim.name }).first().waitFor()
 

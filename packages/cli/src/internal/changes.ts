@@ -65,8 +65,8 @@ export class Changes {
     }))
   }
 
-  #rememberEvents({ reports, silent }: Overview.Document): void {
-    const notAnswering = new Set(silent.map(({ name }) => name))
+  #rememberEvents({ reports, unresponsive }: Overview.Document): void {
+    const notAnswering = new Set(unresponsive.map(({ name }) => name))
     this.#knownEvents = new Map([...this.#knownEvents].filter(([name]) => notAnswering.has(name)))
     for (const { document } of reports) this.#knownEvents.set(document.name, new Set(document.events.map(idOf)))
   }

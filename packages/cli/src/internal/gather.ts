@@ -2,8 +2,7 @@
  * Fetches the status documents of the nodes over HTTP, without joining their cluster.
  *
  * The command first asks its "targets": the nodes on this machine, or those that `--url` names. If they list further
- * members, a target acts as a "relay", and fetches the documents of those members. A node that was asked but has not
- * answered is called "silent".
+ * members, a target acts as a "relay", and fetches the documents of those members.
  */
 import * as Overview from "@effect-gossip/core/Overview"
 import * as Status from "@effect-gossip/core/Status"
@@ -73,13 +72,13 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
     if (Result.isSuccess(result)) answers.push(result.success)
     else failures.push({ target, error: result.failure })
   }
-  const silentTargets = yield* withoutStoppedNodes(failures)
+  const unresponsiveTargets = yield* withoutStoppedNodes(failures)
   // If no target has answered, fail with the error of a target that was really asked. Its error, such as a wrong token,
   // is the one that the user must repair. A `Source` always has such a target.
   const attempted = failures.find(({ target }) => target._tag !== "Unresolved")
   if (answers.length === 0 && attempted !== undefined) return yield* toFailure(attempted.error)
   // Remove duplicates, because several URLs can lead to the same node.
-  return { answers: Arr.dedupeWith(answers, isFromSameNode), silentTargets }
+  return { answers: Arr.dedupeWith(answers, isFromSameNode), unresponsiveTargets }
 })
 
 /**
@@ -109,16 +108,16 @@ const hostOfTarget = (target: Target): string | undefined => {
 }
 
 /**
- * Replaces the URL of a silent target with the name of its member, where that is unambiguous. For example,
+ * Replaces the URL of an unresponsive target with the name of its member, where that is unambiguous. For example,
  * `http://10.0.0.5:8080` becomes `node-3` if that is the only member at 10.0.0.5 that has not answered. Loopback URLs
  * stay as they are, because a loopback address does not identify a node.
  */
-const withNames = (silent: ReadonlyArray<FailedTarget>, reports: ReadonlyArray<Overview.Report>) => {
+const withNames = (unresponsive: ReadonlyArray<FailedTarget>, reports: ReadonlyArray<Overview.Report>) => {
   const answering = new Set(reports.map(({ document }) => document.name))
   const missing = reports.flatMap(({ document }) =>
     document.members.filter(({ name, status }) => status !== "Left" && !answering.has(name))
   )
-  return silent.map(({ error, target }): Overview.Silent => {
+  return unresponsive.map(({ error, target }): Overview.Unresponsive => {
     const host = hostOfTarget(target)
     const [name, ...others] = new Set(
       missing.filter(({ address }) => hostOfMember(address) === host).map(({ name }) => name)
@@ -128,7 +127,9 @@ const withNames = (silent: ReadonlyArray<FailedTarget>, reports: ReadonlyArray<O
   })
 }
 
-/** Asks a relay for the documents of its members. If the relay fails, the members in `missing` count as silent. */
+/**
+ * Asks a relay for the documents of its members. If the relay fails, the members in `missing` count as unresponsive.
+ */
 const askThroughRelay = (relay: Answer, missing: ReadonlyArray<{ readonly name: string }>, { timeout }: Source) => {
   const request = {
     path: "/overview",
@@ -138,21 +139,21 @@ const askThroughRelay = (relay: Answer, missing: ReadonlyArray<{ readonly name: 
   }
   return Effect.catch(send(relay.target, request), ({ problem }) => {
     const reason = `${relay.document.name} should have asked it, but ${problem}`
-    return Effect.succeed({ reports: [], silent: missing.map(({ name }) => ({ name, reason })) })
+    return Effect.succeed({ reports: [], unresponsive: missing.map(({ name }) => ({ name, reason })) })
   })
 }
 
 /**
  * Asks each target. Members that are not among the targets are asked through a node that knows them. A member that is
- * silent for one relay is not asked through another.
+ * unresponsive for one relay is not asked through another.
  */
 export const gather = Effect.fnUntraced(function*(source: Source) {
-  const { answers, silentTargets } = yield* askAll(source)
+  const { answers, unresponsiveTargets } = yield* askAll(source)
   const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)
-  const silentMembers: Array<Overview.Silent> = []
+  const unresponsiveMembers: Array<Overview.Unresponsive> = []
   const askedNames = new Set([
     ...reports.map(({ document }) => document.name),
-    ...silentTargets.map(({ target }) => target.name)
+    ...unresponsiveTargets.map(({ target }) => target.name)
   ])
   let relayCount = 0
   for (const relay of answers) {
@@ -166,14 +167,14 @@ export const gather = Effect.fnUntraced(function*(source: Source) {
       askedNames.add(report.document.name)
       reports.push(withLocalTimes(relay, report))
     }
-    for (const entry of relayed.silent) {
+    for (const entry of relayed.unresponsive) {
       if (askedNames.has(entry.name)) continue
       askedNames.add(entry.name)
-      silentMembers.push(entry)
+      unresponsiveMembers.push(entry)
     }
   }
-  const silent = Arr.dedupeWith([...withNames(silentTargets, reports), ...silentMembers], (a, b) => a.name === b.name)
-  return { answers, overview: Overview.compare(reports, silent) }
+  const unresponsive = Arr.dedupeWith([...withNames(unresponsiveTargets, reports), ...unresponsiveMembers], (a, b) => a.name === b.name)
+  return { answers, overview: Overview.compare(reports, unresponsive) }
 })
 
 export const overviewOf = (source: Source) => Effect.map(gather(source), ({ overview }) => overview)

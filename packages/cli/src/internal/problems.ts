@@ -18,12 +18,12 @@ export const showProblem = ({ kind, message, nodes, remedy, severity }: Problem,
   ]
 }
 
-const showIncomplete: Output.View<Pick<Overview.Document, "silent">> = ({ silent }, screen) => {
-  const names = listNames(silent.map(({ name }) => name))
+const showIncomplete: Output.View<Pick<Overview.Document, "unresponsive">> = ({ unresponsive }, screen) => {
+  const names = listNames(unresponsive.map(({ name }) => name))
   const text = `No answer from ${names}, so this may be incomplete. Run "effect-gossip doctor".`
   return wrap(screen, screen.paint("yellow", "! "), text)
 }
 
-/** Warns that a result may be incomplete, if some nodes are "silent": they were asked, but have not answered. */
-export const warnIfIncomplete = ({ silent }: Overview.Document) =>
-  silent.length === 0 ? Effect.void : Output.note({ silent }, showIncomplete)
+/** Warns that a result may be incomplete, if some nodes are unresponsive. */
+export const warnIfIncomplete = ({ unresponsive }: Overview.Document) =>
+  unresponsive.length === 0 ? Effect.void : Output.note({ unresponsive }, showIncomplete)

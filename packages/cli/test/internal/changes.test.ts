@@ -40,7 +40,7 @@ it("shows the start and the end of a problem, but not a change of its message", 
       message,
       remedy: ""
     }))
-    return changes.next({ reports: [], silent: [], problems }, 0).map(({ _tag }) => _tag)
+    return changes.next({ reports: [], unresponsive: [], problems }, 0).map(({ _tag }) => _tag)
   }
   assert.deepStrictEqual([next("1 s"), next("2 s"), next()], [["Problem"], [], ["Solved"]])
 })

@@ -43,8 +43,8 @@ const reportsOf = (changes: Record<string, Partial<Document>>, names = ["a", "b"
   }))
 }
 
-const diagnose = (changes: Record<string, Partial<Document>>, silent: ReadonlyArray<Overview.Silent> = []) =>
-  summarize(Overview.compare(reportsOf(changes), silent))
+const diagnose = (changes: Record<string, Partial<Document>>, unresponsive: ReadonlyArray<Overview.Unresponsive> = []) =>
+  summarize(Overview.compare(reportsOf(changes), unresponsive))
 
 const alone = (name: string) => ({ members: [member(name)] })
 const withoutC = { members: [member("a"), member("b")] }
@@ -119,23 +119,23 @@ describe("Overview.compare", () => {
     assert.deepStrictEqual(summarize(Overview.compare(late)), [])
   })
 
-  it("names a silent node, unless it has left or has just joined", () => {
-    const silent = [{ name: "d", reason: "timeout" }]
-    assert.deepStrictEqual(diagnose({}, silent), ["Silent d"])
-    assert.deepStrictEqual(diagnose({ a: recently("Joined", "d") }, silent), [])
+  it("names an unresponsive node, unless it has left or has just joined", () => {
+    const unresponsive = [{ name: "d", reason: "timeout" }]
+    assert.deepStrictEqual(diagnose({}, unresponsive), ["Unresponsive d"])
+    assert.deepStrictEqual(diagnose({ a: recently("Joined", "d") }, unresponsive), [])
     const members = [member("a"), member("b"), member("c"), member("d", "Left")]
-    assert.deepStrictEqual(diagnose({ a: { members } }, silent), [])
+    assert.deepStrictEqual(diagnose({ a: { members } }, unresponsive), [])
   })
 
   it.each([2000, 10_500])(
-    "names an old, silent member that is new only to a node with an uptime of %i ms",
+    "names an old, unresponsive member that is new only to a node with an uptime of %i ms",
     (uptime) => {
-      const silent = [{ name: "d", reason: "timeout" }]
+      const unresponsive = [{ name: "d", reason: "timeout" }]
       const members = ["a", "b", "c", "d"].map((name) => member(name))
       const newNode = { ...recently("Joined", "d"), members, startedAt: now - uptime }
-      assert.deepStrictEqual(diagnose({ a: newNode, b: { members } }, silent), ["Silent d"])
+      assert.deepStrictEqual(diagnose({ a: newNode, b: { members } }, unresponsive), ["Unresponsive d"])
       // If no older node has heard of the member yet, the member is new too.
-      assert.deepStrictEqual(diagnose({ a: newNode }, silent), [])
+      assert.deepStrictEqual(diagnose({ a: newNode }, unresponsive), [])
     }
   )
 

@@ -36,7 +36,7 @@ export const SeenAs = ({ node }: { readonly node: Node }) => {
 export const Answer = ({ at, node }: { readonly node: Node; readonly at: number }) => {
   const { isGone, report, view } = node
   if (view === undefined) {
-    const text = report === undefined ? "No answer" : `Silent for ${Format.age(at - report.receivedAt)}`
+    const text = report === undefined ? "No answer" : `Unresponsive for ${Format.age(at - report.receivedAt)}`
     return <State tone={isGone ? "off" : "warning"}>{text}</State>
   }
   return report!.document.notReady.length === 0

@@ -16,7 +16,7 @@ export interface Node {
   /** The status of each member in the current document of this node. */
   readonly view: ReadonlyMap<string, Seen> | undefined
   /** The reason why the node has not answered. */
-  readonly silence: string | undefined
+  readonly whyUnresponsive: string | undefined
   /** For each status, the number of other nodes that report it for this node. */
   readonly seenAs: Readonly<Record<Seen, number>>
   /** The node does not answer, and no other node lists it as live. */
@@ -26,7 +26,7 @@ export interface Node {
 
 /** Returns the nodes in the order of their names. Nodes that are gone come last. */
 export const nodesOf = ({ overview, reports }: History): ReadonlyArray<Node> => {
-  const addresses = new Map<string, string | undefined>(overview.silent.map(({ name }) => [name, undefined]))
+  const addresses = new Map<string, string | undefined>(overview.unresponsive.map(({ name }) => [name, undefined]))
   const zones = new Map<string, string | undefined>()
   const views = new Map<string, ReadonlyMap<string, Seen>>()
   for (const { document } of overview.reports) {
@@ -40,7 +40,7 @@ export const nodesOf = ({ overview, reports }: History): ReadonlyArray<Node> => 
     addresses.set(name, document.address)
     zones.set(name, document.members.find((member) => member.name === name)?.zone)
   }
-  const silences = new Map(overview.silent.map(({ name, reason }) => [name, reason]))
+  const reasons = new Map(overview.unresponsive.map(({ name, reason }) => [name, reason]))
 
   return Array.from(addresses, ([name, address]): Node => {
     const seenAs = { Alive: 0, Suspect: 0, Dead: 0, Left: 0, Unknown: 0 }
@@ -51,7 +51,7 @@ export const nodesOf = ({ overview, reports }: History): ReadonlyArray<Node> => 
       zone: zones.get(name),
       report: reports.get(name),
       view: views.get(name),
-      silence: silences.get(name),
+      whyUnresponsive: reasons.get(name),
       seenAs,
       isGone: !views.has(name) && seenAs.Alive + seenAs.Suspect === 0 && seenAs.Dead + seenAs.Left > 0,
       problems: overview.problems.filter(({ nodes }) => nodes.includes(name))

@@ -16,8 +16,8 @@ test(
     assert.include((yield* run("forget", "node-3")).err, "still a live member")
 
     process.kill(Number(pid), "SIGSTOP")
-    const { silent } = yield* until(({ reports }) => reports.length === 2, "doctor", "--timeout", "2")
-    assert.deepStrictEqual(silent.map(({ name }: any) => name), ["node-3"])
+    const { unresponsive } = yield* until(({ reports }) => reports.length === 2, "doctor", "--timeout", "2")
+    assert.deepStrictEqual(unresponsive.map(({ name }: any) => name), ["node-3"])
 
     process.kill(Number(pid), "SIGKILL")
     yield* command.wrote(/node-3 │ The process was killed by SIGKILL/)

@@ -1,6 +1,6 @@
 /**
  * Provides the service `Overview`. It fetches the status document of each live member, and compares the documents. A
- * member that sends no valid document in time is listed as `silent`.
+ * member that sends no valid document in time is listed as `unresponsive`.
  */
 import * as Cache from "effect/Cache"
 import * as Clock from "effect/Clock"
@@ -25,12 +25,12 @@ const inTime = Effect.timeoutOrElse({
 const collect = Effect.fn("Overview.get")(
   function*(node: LocalNode["Service"], own: Effect.Effect<Status.Document>) {
     const reports: Array<Overview.Report> = []
-    const silent: Array<Overview.Silent> = []
+    const unresponsive: Array<Overview.Unresponsive> = []
     const answers: Array<{ name: string; bytes: Uint8Array; askedAt: number; receivedAt: number }> = []
     let room = maxTotalSize
 
-    const orSilent = (name: string) =>
-      Effect.catch((reason: string) => Effect.sync(() => silent.push({ name, reason })))
+    const orUnresponsive = (name: string) =>
+      Effect.catch((reason: string) => Effect.sync(() => unresponsive.push({ name, reason })))
 
     const ask = Effect.fnUntraced(function*(peer: Peer) {
       const askedAt = yield* Clock.currentTimeMillis
@@ -45,17 +45,17 @@ const collect = Effect.fn("Overview.get")(
     const peers = Array.from({ length: node.members.size }, (_, index) => node.members.at(index))
     const document = yield* own
     reports.push({ document, askedAt: document.writtenAt, receivedAt: document.writtenAt })
-    yield* Effect.forEach(peers, (peer) => ask(peer).pipe(orSilent(peer.id)), { concurrency, discard: true })
+    yield* Effect.forEach(peers, (peer) => ask(peer).pipe(orUnresponsive(peer.id)), { concurrency, discard: true })
     // Decode the documents only after all answers have arrived, and yield before each one. Decoding would otherwise
     // delay the remaining answers, and the failure detector's probes on this node.
     for (const { bytes, name, ...times } of answers) {
       yield* Effect.yieldNow
       yield* StatusExchange.read(name, bytes).pipe(
         Effect.map((document) => reports.push({ document, ...times })),
-        orSilent(name)
+        orUnresponsive(name)
       )
     }
-    return Overview.compare(reports, silent)
+    return Overview.compare(reports, unresponsive)
   }
 )
 

@@ -55,14 +55,14 @@ const unusable: Record<string, [part: Effect.Effect<Part> | "hangs", reason: Reg
 
 describe("Overview", () => {
   for (const [title, [part, reason]] of Object.entries(unusable)) {
-    it.effect(`a member that ${title} counts as silent`, () =>
+    it.effect(`a member that ${title} counts as unresponsive`, () =>
       Effect.gen(function*() {
         const asking = yield* Effect.forkChild((yield* observe(part)).get)
         yield* TestClock.adjust("2 seconds")
-        const { reports, silent } = yield* Fiber.join(asking)
+        const { reports, unresponsive } = yield* Fiber.join(asking)
         assert.deepStrictEqual(reports.map(({ document }) => document.name), ["n1", "n2"])
-        assert.deepStrictEqual(silent.map(({ name }) => name), ["n3"])
-        assert.match(silent[0]!.reason, reason)
+        assert.deepStrictEqual(unresponsive.map(({ name }) => name), ["n3"])
+        assert.match(unresponsive[0]!.reason, reason)
       }))
   }
 
