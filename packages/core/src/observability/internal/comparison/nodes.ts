@@ -14,7 +14,7 @@ export const isLive = ({ status }: Status.Document["members"][number]): boolean 
 export const uptimeOf = ({ startedAt, writtenAt }: Status.Document): number => writtenAt - startedAt
 
 /** Returns whether a node has run for at least `settlingTime`, and still counts itself as a live member. */
-export const isSettled = (document: Status.Document): boolean =>
+export const isPastStartup = (document: Status.Document): boolean =>
   uptimeOf(document) >= settlingTime &&
   !document.members.some((member) => member.name === document.name && !isLive(member))
 
