@@ -117,8 +117,8 @@ describe("dead members that an operator forgets", () => {
           yield* sim.advance("1 minute")
           yield* forget(sim, "n5")
           yield* cut.heal
-          const isForgotten = Effect.map(sim.knownMembers("n4"), (members) => !members.some(({ id }) => id === "n5"))
-          yield* sim.until(isForgotten, { atMost: "3 minutes", every: "1 second" })
+          const isReaped = Effect.map(sim.knownMembers("n4"), (members) => !members.some(({ id }) => id === "n5"))
+          yield* sim.until(isReaped, { atMost: "3 minutes", every: "1 second" })
           yield* sim.until(sim.isAgreed, { atMost: "2 minutes", every: "1 second" })
         })
     )

@@ -86,7 +86,7 @@ export class Members {
   /** Records a change to a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
   update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | undefined {
     // keep a dead member until the retention period ends, even if the membership protocol has already removed it
-    if (status === "Forgotten" || (status === "Dead" && this.#dead.has(id))) return undefined
+    if (status === "Reaped" || (status === "Dead" && this.#dead.has(id))) return undefined
     this.changes++
     const wasDead = this.#dead.delete(id)
     if (status === "Alive") {

@@ -21,7 +21,7 @@ export interface FailureDetector {
   /** Called when a member is dead or has left. */
   readonly onGone: (entry: Entry) => void
   /** Called when a member was removed from the table. */
-  readonly onForgotten: (entry: Entry) => void
+  readonly onReaped: (entry: Entry) => void
   /** Finds out whether a suspected member responds. Calls the listener's `onAnswer`, `onHeartbeat` or `onNoAnswer`. */
   readonly check: (entry: Entry) => void
   /**

@@ -102,7 +102,7 @@ export class UpdateGossip {
     if (entry.state.status === "Dead") this.#recentlyDead.add(entry)
   }
 
-  onForgotten(entry: Entry): void {
+  onReaped(entry: Entry): void {
     this.#queue.remove(entry.key)
     this.#recentlyDead.delete(entry)
   }

@@ -77,7 +77,7 @@ export class Outages {
 
   /** @param lastContact the time of the last message from this member */
   onMember({ id, isSuspect, status }: MemberChange, now: number, lastContact: number): void {
-    if (status === "Forgotten") {
+    if (status === "Reaped") {
       this.#isReachable.delete(id)
       return
     }

@@ -100,7 +100,7 @@ describe("a silence", () => {
       ["causes a gap after the last member was declared dead", [["a", "Dead"]], [longAt]],
       ["causes no gap after the last member has left", [["a", "Left"]], []],
       ["causes no gap after the death of a member that was never seen alive", [["a", "Left"], ["x", "Dead"]], []],
-      ["causes a gap although the dead member was forgotten", [["a", "Dead"], ["a", "Forgotten"]], [longAt]]
+      ["causes a gap although the dead member was reaped", [["a", "Dead"], ["a", "Reaped"]], [longAt]]
     ] as const
   )("%s", (_, changes, gaps) => {
     const node = new Node(["a"])
@@ -129,8 +129,8 @@ describe("a split", () => {
       ["causes one gap when it becomes long, and one at its end", ["Suspect", "Dead"], ["Alive"], [longAt, 101]],
       ["can consist of members that are only suspected", ["Suspect"], ["Alive"], [longAt, 101]],
       ["ends when the node learns that its members have left", ["Dead"], ["Left"], [longAt, 101]],
-      ["does not end when its members are forgotten", ["Dead"], ["Forgotten"], [longAt]],
-      ["ends when its members return after they were forgotten", ["Dead", "Forgotten"], ["Alive"], [longAt, 101]],
+      ["does not end when its members are reaped", ["Dead"], ["Reaped"], [longAt]],
+      ["ends when its members return after they were reaped", ["Dead", "Reaped"], ["Alive"], [longAt, 101]],
       ["does not begin again when its suspects are declared dead", ["Suspect"], ["Dead"], [longAt]],
       ["does not consist of members that have left", ["Left"], ["Alive"], []],
       ["does not consist of members that have refuted their suspicions", ["Suspect", "Alive"], [], []]
@@ -181,9 +181,9 @@ describe("a split", () => {
   })
 
   it("may have begun one detection time ago, which depends on the present size of the cluster", () => {
-    const node = new Node(["a", "b", "c", "left", "forgotten"])
+    const node = new Node(["a", "b", "c", "left", "reaped"])
     node.change(["left"], "Left")
-    node.change(["forgotten"], "Forgotten")
+    node.change(["reaped"], "Reaped")
     node.hearUntil(100)
     node.change(["a", "b"], "Dead", 0)
     node.hearUntil(200)
@@ -249,7 +249,7 @@ describe("a long overload", () => {
       ["causes a gap if a member has left", "a", "Left", true],
       ["causes a gap if a member may have restarted", "a", "Alive", true],
       ["causes no gap if a member has joined", "x", "Alive", false],
-      ["causes no gap if a member was forgotten", "a", "Forgotten", false]
+      ["causes no gap if a member was reaped", "a", "Reaped", false]
     ] as const
   )("%s", (_, id, status, isDue) => {
     const node = new Node(["a", "b"])
