@@ -25,7 +25,7 @@ export const makeReadinessProbe = (
 ) => {
   let state: "NeverReady" | "AnsweredReady" | "Warned" = "NeverReady"
 
-  const probe = Effect.map(readiness.check, (missing) => {
+  const readinessProbe = Effect.map(readiness.check, (missing) => {
     if (lacksProvideNode) {
       node.warn("without provideNode", `/ready answers 503, because ${unknownStart.reason}`)
       return [...missing, unknownStart]
@@ -40,5 +40,5 @@ export const makeReadinessProbe = (
     node.warn("opened late", describeLate(name))
   }
 
-  return { probe, reportOpened }
+  return { readinessProbe, reportOpened }
 }
