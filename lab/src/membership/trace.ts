@@ -30,7 +30,7 @@ const labels: { readonly [Tag in Wire.Tag]?: string } = {
 const describe = (message: Wire.Message, isUnknown: (id: string) => boolean): string | undefined => {
   if (message._tag !== "BusPing" && message._tag !== "BusPong") return labels[message._tag]
   if ("members" in message) return `${labels.BusPong}, with all members`
-  const news = message.sections.flatMap(({ id, pong }) =>
+  const news = message.gossip.flatMap(({ id, pong }) =>
     pong === undefined ? [`${id} is PFAIL`] : isUnknown(id) ? [`introduces ${id}`] : []
   )
   return [labels[message._tag], ...news].join(", ")

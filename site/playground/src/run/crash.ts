@@ -68,7 +68,7 @@ export class CrashWatcher {
         return message.update.id === name ? "Dead" : undefined
       case "BusPing":
       case "BusPong":
-        return message.sections.some(({ id, pong }) => id === name && pong === undefined) ? "Suspect" : undefined
+        return message.gossip.some(({ id, pong }) => id === name && pong === undefined) ? "Suspect" : undefined
       default:
         return undefined
     }

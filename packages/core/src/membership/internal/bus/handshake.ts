@@ -1,11 +1,11 @@
 /**
  * Handshakes with candidates, which are nodes that are not members yet. A handshake starts when a candidate sends a
- * ping, or when a member mentions the candidate. Pings and pongs carry _sections_, each of which describes one other
- * node. The member whose section mentions the candidate is called a _reporter_.
+ * ping, or when a member mentions the candidate in a gossip entry (`gossipEntries.ts`). That member is called a
+ * _reporter_.
  *
  * ```text
  * reporter                 this node             candidate
- *   section about it  ->     PING, nonce 5  ->
+ *   mentions it       ->     PING, nonce 5  ->
  *                                           <-   PONG, nonce 5: the candidate becomes a member
  * ```
  *
@@ -18,7 +18,7 @@
 import type { Address } from "../../../Address.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
 import type { Bus } from "./bus.ts"
-import type { BusPong, Section } from "./messages.ts"
+import type { BusPong, GossipEntry } from "./messages.ts"
 import { reportValidity, retriesPerTimeout } from "./settings.ts"
 
 interface Candidate {
@@ -52,7 +52,7 @@ export class Handshakes {
   }
 
   /** @param reporter the member that has reported the node. Undefined if the node has sent a message itself */
-  start({ address, id, incarnation }: Pick<Section, "id" | "address" | "incarnation">, reporter?: Entry): void {
+  start({ address, id, incarnation }: Pick<GossipEntry, "id" | "address" | "incarnation">, reporter?: Entry): void {
     const { context, now } = this.#bus.state
     // Ignore a candidate with this node's own address. Such a candidate is an earlier process that had the address.
     if (address === context.address) return
@@ -104,7 +104,7 @@ export class Handshakes {
   }
 
   /** Returns the candidates that the member `to` has reported, and that have not answered within `nodeTimeout`. */
-  *unansweredCandidates(to: Entry): Iterable<Section> {
+  *unansweredCandidates(to: Entry): Iterable<GossipEntry> {
     const { settings: { nodeTimeout }, state: { now, table } } = this.#bus
     for (const [key, { address, id, incarnation, reporters, since }] of this.#candidates) {
       if (now - since > nodeTimeout && reporters.has(to) && !table.get(key)) yield { id, address, incarnation }

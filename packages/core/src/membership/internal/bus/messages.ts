@@ -10,17 +10,17 @@ import { ClockOnRefusal, Incarnation, NodeId, Uint32 } from "../../../internal/e
 import { admissionMessages } from "../joining/admissionMessages.ts"
 import { Alive, Dead, Left, maxMemberUpdates, MemberUpdate } from "../messages.ts"
 
-/** Maximum number of sections in a ping or pong. A datagram has no space for more. */
-export const maxSections = 4096
+/** Maximum number of gossip entries in a ping or pong. A datagram has no space for more. */
+export const maxGossipEntries = 4096
 
 /**
  * Describes another member, as the sender of a ping or pong sees it: Redis's `clusterMsgDataGossip`.
  *
- * A section gives the age of the member's last answer instead of its time, so that the clocks of the nodes need not
- * agree. It also gives the member's uptime at that answer. The uptime identifies the answer, so a receiver notices if
- * it hears about the same answer twice.
+ * A gossip entry gives the age of the member's last answer instead of its time, so that the clocks of the nodes need
+ * not agree. It also gives the member's uptime at that answer. The uptime identifies the answer, so a receiver notices
+ * if it hears about the same answer twice.
  */
-export const Section = Schema.Struct({
+export const GossipEntry = Schema.Struct({
   id: NodeId.pipe(fieldId(1)),
   address: Address.pipe(fieldId(2)),
   incarnation: Incarnation.pipe(fieldId(3)),
@@ -31,9 +31,9 @@ export const Section = Schema.Struct({
 })
 
 /** @since 0.1.0 */
-export type Section = typeof Section.Type
+export type GossipEntry = typeof GossipEntry.Type
 
-const sections = Schema.Array(Section).check(Schema.isMaxLength(maxSections))
+const gossip = Schema.Array(GossipEntry).check(Schema.isMaxLength(maxGossipEntries))
 
 /** MEET: asks a node to accept the sender as a member, and for a {@link BusPong} that lists all members. */
 export const Meet = Schema.TaggedStruct("Meet", {
@@ -46,7 +46,7 @@ export const BusPing = Schema.TaggedStruct("BusPing", {
   self: Alive.pipe(fieldId(1)),
   /** A random number that the pong echoes. */
   nonce: Uint32.pipe(fieldId(2)),
-  sections: sections.pipe(fieldId(3))
+  gossip: gossip.pipe(fieldId(3))
 })
 
 /** PONG: answers a {@link BusPing} or a {@link Meet}. */
@@ -54,7 +54,7 @@ export const BusPong = Schema.TaggedStruct("BusPong", {
   self: Alive.pipe(fieldId(1)),
   /** The nonce of the ping. 0 in the answer to a MEET, which returns on the same connection. */
   nonce: Uint32.pipe(fieldId(2)),
-  sections: sections.pipe(fieldId(3)),
+  gossip: gossip.pipe(fieldId(3)),
   /** Time since the start of the sender's process, in tenths of a second. */
   uptime: Uint32.pipe(fieldId(4)),
   /**

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { addressOf, BusNode, cluster, nodeTimeout, peer, run, section } from "./harness.ts"
+import { addressOf, BusNode, cluster, nodeTimeout, peer, run, gossipEntry } from "./harness.ts"
 
 /** Makes a node with four other members. The node suspects n1, which does not answer. */
 const suspecting = (options: ConstructorParameters<typeof BusNode>[0] = {}) => {
@@ -13,19 +13,19 @@ const suspecting = (options: ConstructorParameters<typeof BusNode>[0] = {}) => {
 describe("FAIL", () => {
   it("FAIL requires that a majority of the voters, including this node, reports the member as PFAIL", () => {
     const node = suspecting()
-    node.pinged(2, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Suspect")
     // a repeated report
-    node.pinged(2, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Suspect")
-    node.pinged(3, [section(1)])
+    node.pinged(3, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Dead")
     assert.deepStrictEqual(node.eventTags, ["Died n1"])
   })
 
   it("FAIL is sent to all members at once, including the failed member, which can then refute it", () => {
     const node = suspecting()
-    for (const index of [2, 3]) node.pinged(index, [section(1)])
+    for (const index of [2, 3]) node.pinged(index, [gossipEntry(1)])
     const fails = node.messages("Fail")
     assert.sameMembers(fails.map(({ to }) => to), [1, 2, 3, 4].map(addressOf))
     const { address, id, incarnation } = peer(1)
@@ -37,34 +37,34 @@ describe("FAIL", () => {
   it("FAIL requires that this node itself has marked the member as PFAIL", () => {
     const node = new BusNode({ peers: 4 })
     node.advance(2 * nodeTimeout, [1, 2, 3, 4])
-    for (const index of [2, 3, 4]) node.pinged(index, [section(1)])
+    for (const index of [2, 3, 4]) node.pinged(index, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Alive")
   })
 
   it("a node ignores reports older than twice the timeout", () => {
     const node = suspecting()
-    node.pinged(2, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
     node.advance(2 * nodeTimeout + 1, [2, 3, 4])
-    node.pinged(3, [section(1)])
+    node.pinged(3, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Suspect")
-    node.pinged(2, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Dead")
   })
 
   it("a node ignores a failure report if the reporter has since reached the member", () => {
     const node = suspecting()
-    node.pinged(2, [section(1)])
-    node.pinged(2, [section(1, 100)])
-    node.pinged(3, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
+    node.pinged(2, [gossipEntry(1, 100)])
+    node.pinged(3, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Suspect")
   })
 
   it("a node ignores reports about an earlier incarnation, and accepts reports about a later one", () => {
     const node = suspecting()
     const { incarnation } = peer(1)
-    for (const index of [2, 3, 4]) node.pinged(index, [section(1, undefined, { incarnation: incarnation - 1 })])
+    for (const index of [2, 3, 4]) node.pinged(index, [gossipEntry(1, undefined, { incarnation: incarnation - 1 })])
     assert.strictEqual(node.statusOf(1), "Suspect")
-    for (const index of [2, 3]) node.pinged(index, [section(1, undefined, { incarnation: incarnation + 5 })])
+    for (const index of [2, 3]) node.pinged(index, [gossipEntry(1, undefined, { incarnation: incarnation + 5 })])
     assert.strictEqual(node.statusOf(1), "Dead")
     assert.strictEqual(node.machine.member("n1")!.incarnation, incarnation + 5)
   })
@@ -74,25 +74,25 @@ describe("FAIL", () => {
     const nonvoter = { ...peer(4).alive, incarnation: peer(4).incarnation + 1, votes: false }
     node.receive(nonvoter)
     node.receive(peer(3).left)
-    node.pinged(3, [section(1)])
-    node.pinged(1, [section(1)])
-    node.receive({ _tag: "BusPing", self: nonvoter, nonce: 1, sections: [section(1)] }, addressOf(4))
+    node.pinged(3, [gossipEntry(1)])
+    node.pinged(1, [gossipEntry(1)])
+    node.receive({ _tag: "BusPing", self: nonvoter, nonce: 1, gossip: [gossipEntry(1)] }, addressOf(4))
     // three voters are left, n0, n1 and n2, so n0 needs one more report for a majority
     assert.strictEqual(node.statusOf(1), "Suspect")
-    node.pinged(2, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Dead")
   })
 
   it("a node ignores a report with an incarnation too far in the future", () => {
     const node = suspecting()
-    node.pinged(3, [section(1, undefined, { incarnation: 2 ** 48 - 1 })])
+    node.pinged(3, [gossipEntry(1, undefined, { incarnation: 2 ** 48 - 1 })])
     assert.strictEqual(node.countOf("drops FutureIncarnation"), 1)
-    node.pinged(2, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Suspect")
-    node.pinged(4, [section(1)])
+    node.pinged(4, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Dead")
     // such a report about an unknown node starts no handshake either
-    node.pinged(3, [section(9, undefined, { incarnation: 2 ** 48 - 1 })])
+    node.pinged(3, [gossipEntry(9, undefined, { incarnation: 2 ** 48 - 1 })])
     assert.deepStrictEqual(node.pingsTo(9), [])
   })
 
@@ -105,24 +105,24 @@ describe("FAIL", () => {
       node.advance(100, [2, 3, 4])
       for (const self of others) {
         const nonce = node.messages("BusPing").findLast(({ to }) => to === self.address)?.message.nonce ?? 0
-        node.receive({ _tag: "BusPong", self, nonce, sections: [], uptime: 1 }, self.address)
+        node.receive({ _tag: "BusPong", self, nonce, gossip: [], uptime: 1 }, self.address)
       }
     }
-    node.pinged(2, [section(1)])
-    for (const self of others) node.receive({ _tag: "BusPing", self, nonce: 1, sections: [section(1)] }, self.address)
+    node.pinged(2, [gossipEntry(1)])
+    for (const self of others) node.receive({ _tag: "BusPing", self, nonce: 1, gossip: [gossipEntry(1)] }, self.address)
     assert.deepStrictEqual(node.machine.quorum, { status: "Ok", voters: 5, reachable: 4 })
     assert.strictEqual(node.statusOf(1), "Suspect")
-    node.pinged(3, [section(1)])
+    node.pinged(3, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Dead")
   })
 
   it("FAIL requires reports from a majority of the other nodes if this node does not vote", () => {
     const node = suspecting({ settings: { votes: false } })
-    node.pinged(2, [section(1)])
-    node.pinged(3, [section(1)])
+    node.pinged(2, [gossipEntry(1)])
+    node.pinged(3, [gossipEntry(1)])
     // a majority of the four voters is three
     assert.strictEqual(node.statusOf(1), "Suspect")
-    node.pinged(4, [section(1)])
+    node.pinged(4, [gossipEntry(1)])
     assert.strictEqual(node.statusOf(1), "Dead")
   })
 

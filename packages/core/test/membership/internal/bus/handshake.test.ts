@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import type { MemberUpdate } from "../../../../src/membership/internal/messages.ts"
 import { encodeMessage } from "../../../support/wire.ts"
 import type { Of } from "../testNode.ts"
-import { addressOf, BusNode, cluster, nodeTimeout, peer, run, section, settled, wallClock } from "./harness.ts"
+import { addressOf, BusNode, cluster, nodeTimeout, peer, run, gossipEntry, settled, wallClock } from "./harness.ts"
 
 const meet = (node: BusNode, index: number) =>
   node.ask({ _tag: "Meet", self: peer(index).alive }, addressOf(index)) as Of<"BusPong"> | undefined
@@ -12,7 +12,7 @@ const pongOf = (index: number, members: ReadonlyArray<MemberUpdate> = []): Of<"B
   _tag: "BusPong",
   self: peer(index).alive,
   nonce: 0,
-  sections: [],
+  gossip: [],
   uptime: 1,
   members
 })
@@ -108,7 +108,7 @@ describe("the handshake", () => {
     let index = 0
     run(nodes, millis, (from, to, message) => {
       const step = `${from.id} ${to.id} ${message._tag}`
-      const isAbout = "sections" in message && message.sections.some(({ id }) => id === "n2")
+      const isAbout = "gossip" in message && message.gossip.some(({ id }) => id === "n2")
       if (!step.includes("n2") && !isAbout) return true
       if (isLost(step, index++)) return false
       steps.push(step)
@@ -142,7 +142,7 @@ describe("the handshake", () => {
   it("a new node pings a member once, even if the seed reports that this member answers", () => {
     const node = new BusNode({ index: 9, seeds: [addressOf(1)] })
     node.answer(node.requests[0]!, pongOf(1, [peer(2).alive]))
-    node.ponged(1, { sections: [section(2, 0)] })
+    node.ponged(1, { gossip: [gossipEntry(2, 0)] })
     node.advance(400)
     assert.lengthOf(node.pingsTo(2), 0)
     node.advance(200)
@@ -201,11 +201,11 @@ describe("the handshake", () => {
   })
 
   const introductions = (node: BusNode, index: number) =>
-    node.messages("BusPing").filter(({ message }) => message.sections[0]?.id === `n${index}`)
+    node.messages("BusPing").filter(({ message }) => message.gossip[0]?.id === `n${index}`)
 
   it("a member that has heard of a new node by gossip tells three others", () => {
     const node = settled(100)
-    node.pinged(1, [section(200, 0)])
+    node.pinged(1, [gossipEntry(200, 0)])
     node.advance(0)
     node.ponged(200)
     node.advance(300, [200])
@@ -254,10 +254,10 @@ describe("unknown nodes", () => {
     const node = new BusNode({ peers: 1 })
     node.pinged(5)
     assert.strictEqual(node.messages("BusPong").length, 1)
-    for (const { message } of node.messages("BusPong")) assert.deepStrictEqual(message.sections, [])
-    const { nonce, sections } = node.pingsTo(5)[0]!.message
-    assert.deepStrictEqual(sections, [])
-    const pong = { _tag: "BusPong", self: peer(5).alive, sections: [], uptime: 1 } as const
+    for (const { message } of node.messages("BusPong")) assert.deepStrictEqual(message.gossip, [])
+    const { nonce, gossip } = node.pingsTo(5)[0]!.message
+    assert.deepStrictEqual(gossip, [])
+    const pong = { _tag: "BusPong", self: peer(5).alive, gossip: [], uptime: 1 } as const
     node.receive({ ...pong, nonce: nonce + 1 }, addressOf(5))
     // the pong contains another name, for example because of a transmission error
     node.receive({ ...pong, self: { ...peer(5).alive, id: "n6" }, nonce }, addressOf(5))
@@ -383,7 +383,7 @@ describe("seeds that do not answer", () => {
     node.know(3)
     node.know(4)
     node.advance(2 * nodeTimeout, [4])
-    node.pinged(4, [section(3)])
+    node.pinged(4, [gossipEntry(3)])
     assert.strictEqual(node.statusOf(3), "Suspect")
     const asked = node.requests.filter(({ to }) => to === addressOf(3) || to === addressOf(4))
     assert.isAtLeast(asked.length, 1)
@@ -393,9 +393,9 @@ describe("seeds that do not answer", () => {
     node.answer(asked[0]!, answer)
     assert.strictEqual(node.machine.quorum.voters, 5)
     node.advance(nodeTimeout, [4, 5, 6])
-    node.pinged(4, [section(3)])
+    node.pinged(4, [gossipEntry(3)])
     assert.strictEqual(node.statusOf(3), "Suspect")
-    node.pinged(5, [section(3)])
+    node.pinged(5, [gossipEntry(3)])
     assert.strictEqual(node.statusOf(3), "Dead")
   })
 

@@ -2,7 +2,7 @@
 import type { Address } from "../../../../src/Address.ts"
 import * as ClusterBus from "../../../../src/membership/ClusterBus.ts"
 import { type BusMachine, makeProtocol } from "../../../../src/membership/internal/bus/busMachine.ts"
-import type { Section } from "../../../../src/membership/internal/bus/messages.ts"
+import type { GossipEntry } from "../../../../src/membership/internal/bus/messages.ts"
 import type { BusSettings } from "../../../../src/membership/internal/bus/settings.ts"
 import type { Alive, Message } from "../../../support/wire.ts"
 import { addressOf, type Of, type Options, peer, TestNode } from "../testNode.ts"
@@ -12,10 +12,10 @@ export { addressOf, peer, startedAt, wallClock } from "../testNode.ts"
 export const nodeTimeout = 2000
 
 /**
- * Returns a ping's gossip section about one member. The member answered `pong` milliseconds ago, or is
+ * Returns a ping's gossip entry about one member. The member answered `pong` milliseconds ago, or is
  * PFAIL if `pong` is `undefined`.
  */
-export const section = (index: number, pong?: number, more: Partial<Section> = {}): Section => {
+export const gossipEntry = (index: number, pong?: number, more: Partial<GossipEntry> = {}): GossipEntry => {
   const { address, id, incarnation } = peer(index)
   return { id, address, incarnation, ...(pong === undefined ? undefined : { pong, uptime: 1 }), ...more }
 }
@@ -43,19 +43,19 @@ export class BusNode extends TestNode<BusMachine> {
   }
 
   /** Sends the node a ping from a member. */
-  pinged(index: number, sections: ReadonlyArray<Section> = []): void {
-    this.receive({ _tag: "BusPing", self: peer(index).alive, nonce: 1, sections }, addressOf(index))
+  pinged(index: number, gossip: ReadonlyArray<GossipEntry> = []): void {
+    this.receive({ _tag: "BusPing", self: peer(index).alive, nonce: 1, gossip }, addressOf(index))
   }
 
   /** Answers the last ping that the node has sent to a member. */
-  ponged(index: number, options: { readonly uptime?: number; readonly sections?: ReadonlyArray<Section> } = {}): void {
-    const { uptime = 1, sections = [] } = options
+  ponged(index: number, options: { readonly uptime?: number; readonly gossip?: ReadonlyArray<GossipEntry> } = {}): void {
+    const { uptime = 1, gossip = [] } = options
     const { message } = this.sent.findLast(({ message, to }) =>
       message._tag === "BusPing" && to === addressOf(index)
     )! as {
       readonly message: Of<"BusPing">
     }
-    this.receive({ _tag: "BusPong", self: peer(index).alive, nonce: message.nonce, sections, uptime }, addressOf(index))
+    this.receive({ _tag: "BusPong", self: peer(index).alive, nonce: message.nonce, gossip, uptime }, addressOf(index))
   }
 
   /** Advances time. The members in `answering` answer each ping immediately. */

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { addressOf, BusNode, nodeTimeout, peer, section } from "./harness.ts"
+import { addressOf, BusNode, nodeTimeout, peer, gossipEntry } from "./harness.ts"
 
 const all = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
@@ -46,7 +46,7 @@ describe("pings", () => {
     const hearFor = (millis: number, answering: ReadonlyArray<number>) => {
       node.clear()
       for (let passed = 0; passed < millis; passed += 500) {
-        node.pinged(3, [section(1, 0, { uptime: node.now })])
+        node.pinged(3, [gossipEntry(1, 0, { uptime: node.now })])
         node.advance(500, answering)
       }
       return node.pingsTo(1).length
@@ -90,7 +90,7 @@ describe("pongs", () => {
     const { message } = node.pingsTo(1)[0]!
     node.ponged(1)
     node.ponged(1)
-    node.receive({ _tag: "BusPong", self: peer(1).alive, nonce: message.nonce + 1, sections: [], uptime: 9 })
+    node.receive({ _tag: "BusPong", self: peer(1).alive, nonce: message.nonce + 1, gossip: [], uptime: 9 })
     assert.strictEqual(node.countOf("probes direct"), 1)
     assert.strictEqual(node.countOf("drops LatePong"), 2)
   })
@@ -100,7 +100,7 @@ describe("pongs", () => {
     node.advance(100)
     const { message, to } = node.pingsTo(1)[0]!
     const other = { ...peer(1).alive, id: "other" }
-    node.receive({ _tag: "BusPong", self: other, nonce: message.nonce, sections: [], uptime: 1 }, to)
+    node.receive({ _tag: "BusPong", self: other, nonce: message.nonce, gossip: [], uptime: 1 }, to)
     assert.strictEqual(node.countOf("probes direct"), 0)
     node.advance(nodeTimeout + 200)
     assert.strictEqual(node.statusOf(1), "Suspect")
@@ -129,7 +129,7 @@ describe("members that do not answer", () => {
     node.pinged(4)
     const told = [...node.messages("BusPing"), ...node.messages("BusPong")].filter(({ to }) => to !== peer(1).address)
     assert.isAtLeast(told.length, 6)
-    for (const { message } of told) assert.deepInclude(message.sections, section(1))
+    for (const { message } of told) assert.deepInclude(message.gossip, gossipEntry(1))
   })
 
   it("a silent member is alive again after a pong, and needs no new incarnation for this", () => {
@@ -172,8 +172,8 @@ describe("members that do not answer", () => {
       const node = new BusNode({ peers: 4 })
       node.advance(10_000, [1, 2, 3, 4])
       node.now += 3_600_000
-      // this section reports a new incarnation of n4, so that the node pings n4 at once
-      if (isMailFirst) node.pinged(1, [section(4, 10, { incarnation: peer(4).incarnation + 1 })])
+      // this gossip entry reports a new incarnation of n4, so that the node pings n4 at once
+      if (isMailFirst) node.pinged(1, [gossipEntry(4, 10, { incarnation: peer(4).incarnation + 1 })])
       node.advance(1.4 * nodeTimeout, [1, 2, 3])
       assert.deepStrictEqual([1, 2, 3].map((index) => node.statusOf(index)), ["Alive", "Alive", "Alive"])
       node.advance(0.2 * nodeTimeout, [1, 2, 3])
@@ -221,7 +221,7 @@ describe("reported pongs", () => {
     node.clear()
     // n2 repeatedly reports the same pong, and claims each time that it has just arrived
     for (let i = 0; i < 11; i++) {
-      node.pinged(2, [section(1, 0, { uptime: 1_000_000 })])
+      node.pinged(2, [gossipEntry(1, 0, { uptime: 1_000_000 })])
       node.advance(1000)
     }
     assert.isAtLeast(node.pingsTo(1).length, 1)
