@@ -4,6 +4,6 @@ export interface Settings {
   readonly deadRetention: number
   /** Maximum number of known members, dead ones included. */
   readonly maxMembers: number
-  /** Longest time between attempts to reach a missing member. */
+  /** Longest time between attempts to reach a dead member or a seed. */
   readonly reconnectInterval: number
 }

@@ -192,7 +192,7 @@ export class PushPullSync {
   // requests
   // ---------------------------------------------------------------------------
 
-  /** Exchanges tables with the node at a seed address, or at the address of a missing member. */
+  /** Exchanges tables with the node at a seed address, or at the address of a dead member. */
   contact(to: Address, purpose: Purpose): void {
     const reason = purpose._tag === "Join" ? "join" : "reconnect"
     this.#request({ reason, to, content: { _tag: "WholeTable" }, purpose })
