@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import { monotonicMillis } from "../../internal/time/monotonicTime.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import type { Handoff } from "../Lifecycle.ts"
-import type { Exchange } from "./delivery.ts"
+import type { Exchange } from "./handoff.ts"
 
 /** The node logs the wait if it has not heard a member for this many milliseconds. */
 const patience = 2000

@@ -38,23 +38,23 @@ const maxConcurrentZones = 16
 /**
  * The result of a handoff.
  *
- * - `Delivered`: a member has the data, and stays.
+ * - `HandedOff`: a member has the data, and stays.
  * - `Last`: this node is the last one, because all other members leave or have left.
  * - `Unwanted`: no member that stays runs the feature that owns the data.
  * - `Unreachable`: the members that could take the data have died, or the transport of this node has closed.
  */
-export type Delivery = "Delivered" | "Last" | "Unwanted" | "Unreachable"
+export type HandoffResult = "HandedOff" | "Last" | "Unwanted" | "Unreachable"
 
 /** The two functions of a handoff that talk to a member. */
 export type Exchange = Pick<Handoff, "statusOf" | "transfer">
 
-/** Delivers the data. Retries as long as a live member may still take it, so the caller must set a time limit. */
-export const deliver = Effect.fnUntraced(
+/** Hands off the data. Retries as long as a live member may still take it, so the caller must set a time limit. */
+export const handOffToStayingMember = Effect.fnUntraced(
   function*(
     handoff: Exchange,
     node: LocalNode["Service"],
     hasLeft: (id: string) => boolean
-  ): Effect.fn.Return<Delivery> {
+  ): Effect.fn.Return<HandoffResult> {
     const failed = new Set<string>()
     // The latest answer of each member. A member that dies while this function runs keeps its entry.
     const latestStatus = new Map<string, HandoffStatus>()
@@ -71,7 +71,7 @@ export const deliver = Effect.fnUntraced(
       const receiver = staying.find(({ id }) => !failed.has(id)) ?? staying[0]
       if (receiver !== undefined) {
         const isTransferred = yield* handoff.transfer(receiver)
-        if (isTransferred && (yield* handoff.statusOf(receiver)) === "Staying") return "Delivered"
+        if (isTransferred && (yield* handoff.statusOf(receiver)) === "Staying") return "HandedOff"
         failed.add(receiver.id)
       } else if (answers.every(({ status }) => status !== "NoAnswer")) {
         const notLeaving = [...latestStatus].filter(([id, status]) => status !== "Leaving" && !hasLeft(id))
@@ -90,12 +90,12 @@ export const deliver = Effect.fnUntraced(
  * Transfers the data to one member of each zone that answers. Without this, a zone would get the data only by anti-entropy,
  * which crosses the borders of zones rarely.
  */
-export const deliverToZones = (handoff: Handoff, { members }: LocalNode["Service"]): Effect.Effect<void> =>
+export const handOffToZones = (handoff: Handoff, { members }: LocalNode["Service"]): Effect.Effect<void> =>
   Effect.suspend(() => {
     if (members.zone === undefined || members.remoteZones.size === 0) return Effect.void
     return Effect.forEach(
       [members.localZone, ...members.remoteZones.values()],
-      (zone) => deliverToZone(handoff, zone),
+      (zone) => handOffToZone(handoff, zone),
       {
         concurrency: maxConcurrentZones,
         discard: true
@@ -103,7 +103,7 @@ export const deliverToZones = (handoff: Handoff, { members }: LocalNode["Service
     )
   })
 
-const deliverToZone = Effect.fnUntraced(function*(handoff: Handoff, zone: ReadonlyArray<Peer>) {
+const handOffToZone = Effect.fnUntraced(function*(handoff: Handoff, zone: ReadonlyArray<Peer>) {
   const ask = (peer: Peer) => Effect.map(handoff.statusOf(peer), (status) => ({ peer, status }))
   const isStaying = ({ status }: { readonly status: HandoffStatus }) => status === "Staying"
   const answers = yield* within(zoneTimeout, askInWaves(yield* Random.shuffle(zone), ask, isStaying))

@@ -1,6 +1,6 @@
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
-import { deliver } from "../../../src/lifecycle/internal/delivery.ts"
+import { handOffToStayingMember } from "../../../src/lifecycle/internal/handoff.ts"
 import type { Handoff } from "../../../src/lifecycle/Lifecycle.ts"
 import type { LocalNode } from "../../../src/node/LocalNode.ts"
 import { addressOf, nameOf } from "../../replication/internal/cluster.ts"
@@ -16,6 +16,6 @@ it.effect("a leaving node stops asking members when its transport has closed", (
       statusOf: () => Effect.as(Effect.sync(() => asked++), "NoAnswer"),
       transfer: () => Effect.succeed(false)
     }
-    assert.strictEqual(yield* deliver(handoff, node, () => false), "Unreachable")
+    assert.strictEqual(yield* handOffToStayingMember(handoff, node, () => false), "Unreachable")
     assert.strictEqual(asked, 1)
   }))

@@ -5,13 +5,13 @@
  * each handoff would wait for the round trips of the previous one.
  *
  * Suppose that the layers A, B, C and D close in this order. A hands off alone, because the application may be closing
- * only this one layer. B begins right after A has finished, which suggests a shutdown. So this module delivers the data
- * of C and D together with that of B. These are the early deliveries. When C and D close, they usually have nothing
+ * only this one layer. B begins right after A has finished, which suggests a shutdown. So this module hands off the
+ * data of C and D together with that of B. These are the early handoffs. When C and D close, they usually have nothing
  * left to do.
  *
- * But C is still open after its early delivery, and does not report itself as leaving. So it can get more data, for
+ * But C is still open after its early handoff, and does not report itself as leaving. So it can get more data, for
  * example from another leaving node. To notice this, each handoff has a `revision`, a text that changes with its data.
- * If the revision has changed since the early delivery, C delivers its data again when it closes.
+ * If the revision has changed since the early handoff, C hands off its data again when it closes.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -19,40 +19,40 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { monotonicMillis } from "../../internal/time/monotonicTime.ts"
 import type { Handoff } from "../Lifecycle.ts"
-import type { Delivery } from "./delivery.ts"
+import type { HandoffResult } from "./handoff.ts"
 
-/** Maximum number of early deliveries that one handoff starts. */
+/** Maximum number of early handoffs that one handoff starts. */
 const maxEarly = 64
 
 /**
- * A handoff starts early deliveries only if the previous handoff has ended less than this many milliseconds ago.
+ * A handoff starts early handoffs only if the previous handoff has ended less than this many milliseconds ago.
  */
 const maxGap = 100
 
 /**
- * The result of an early delivery counts for this many milliseconds after the delivery has ended. A layer that closes
- * later delivers its data again, because the receiver may have crashed meanwhile. While the result counts, no second
- * early delivery starts for that layer.
+ * The result of an early handoff counts for this many milliseconds after it has ended. A layer that closes
+ * later hands off its data again, because the receiver may have crashed meanwhile. While the result counts, no second
+ * early handoff starts for that layer.
  */
 const lifetime = 1000
 
-/** An early delivery, with the revision that the data had when the delivery started. */
-interface EarlyDelivery {
+/** An early handoff, with the revision that the data had at its start. */
+interface EarlyHandoff {
   readonly revision: string
-  readonly fiber: Fiber.Fiber<Delivery | undefined>
+  readonly fiber: Fiber.Fiber<HandoffResult | undefined>
   readonly expiresAt: () => number
 }
 
 /**
- * Returns a function that performs a handoff by running `attempt`. The function skips `attempt` if an early delivery of
+ * Returns a function that performs a handoff by running `attempt`. The function skips `attempt` if an early handoff of
  * the same revision has succeeded.
  */
-export const makeSharing = Effect.fnUntraced(
-  function*(handoffs: ReadonlySet<Handoff>, deliver: (handoff: Handoff) => Effect.Effect<Delivery | undefined>) {
+export const makeEarlyHandoffs = Effect.fnUntraced(
+  function*(handoffs: ReadonlySet<Handoff>, handOff: (handoff: Handoff) => Effect.Effect<HandoffResult | undefined>) {
     const clock = yield* Clock.Clock
     const scope = yield* Effect.scope
     const now = () => monotonicMillis(clock)
-    const started = new WeakMap<Handoff, EarlyDelivery>()
+    const started = new WeakMap<Handoff, EarlyHandoff>()
     let lastEnd = -Infinity
 
     const current = (handoff: Handoff) => {
@@ -66,12 +66,12 @@ export const makeSharing = Effect.fnUntraced(
       const startLifetime = Effect.sync(() => {
         expiresAt = now() + lifetime
       })
-      const delivery = Effect.ensuring(deliver(handoff), startLifetime)
-      started.set(handoff, { revision, fiber: yield* Effect.forkIn(delivery, scope), expiresAt: () => expiresAt })
+      const run = Effect.ensuring(handOff(handoff), startLifetime)
+      started.set(handoff, { revision, fiber: yield* Effect.forkIn(run, scope), expiresAt: () => expiresAt })
     })
 
     /**
-     * Returns the handoffs to deliver early, in the order in which their layers will probably close. These were added
+     * Returns the handoffs to run early, in the order in which their layers will probably close. These were added
      * before `handoff`, because layers close in the reverse order of their start.
      */
     const closingAfter = (handoff: Handoff) => {
@@ -87,8 +87,8 @@ export const makeSharing = Effect.fnUntraced(
         const isInChain = now() - lastEnd < maxGap
         const early = current(handoff)
         const exit = early && (yield* Fiber.await(early.fiber))
-        const isDelivered = exit !== undefined && Exit.isSuccess(exit) && exit.value === "Delivered"
-        if (isDelivered && early?.revision === handoff.revision?.()) return "Delivered" as const
+        const isHandedOff = exit !== undefined && Exit.isSuccess(exit) && exit.value === "HandedOff"
+        if (isHandedOff && early?.revision === handoff.revision?.()) return "HandedOff" as const
         // Ignore a defect in another handoff, so that it does not stop this one. The other handoff reports
         // the defect later.
         if (isInChain) yield* Effect.exit(Effect.suspend(() => Effect.forEach(closingAfter(handoff), start)))
