@@ -5,7 +5,7 @@
  *
  * This feature adds the following reasons to `gossip_drops`:
  *
- * - a queue or table is full: `RumorsFull`, `PiecesFull`, `RequestsFull`, `DigestsFull`,
+ * - a queue or table is full: `RumorsFull`, `ChunksFull`, `RequestsFull`, `DigestsFull`,
  *   `TooManyPulls`, `TopicBufferFull`;
  * - a rumor is `TooOld`, has a payload that does not match the hash in its id (`WrongHash`), has an unknown strategy
  *   (`UnknownStrategy`), or did not arrive after it was requested (`NoAnswer`);

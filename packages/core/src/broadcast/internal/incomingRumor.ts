@@ -15,8 +15,8 @@
  *
  * Each outcome but `WrongHash` ends this node's request for the rumor, if there is one.
  *
- * A payload that is too large and arrives in pieces never gets here, because `pull/bulkPull.ts` refuses its first
- * piece. So the node does not remember the id of such a rumor.
+ * A payload that is too large and arrives in chunks never gets here, because `pull/bulkPull.ts` refuses its first
+ * chunk. So the node does not remember the id of such a rumor.
  *
  * To _accept_ a rumor, the node first stores it for its peers, which can evict the oldest rumors. If the rumor is a
  * batch of a `Topic`, the upper layer then gets it, and decides itself who needs it. After the step, a subscriber of

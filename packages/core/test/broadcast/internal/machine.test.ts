@@ -150,7 +150,7 @@ describe("received rumors", () => {
     assert.deepStrictEqual(network.delivered.map(({ id }) => id), [1, 2, 3, 4])
   })
 
-  it("a rumor whose id a flood has displaced is not delivered again after the wall clock has jumped forward", () => {
+  it("a rumor whose id a flood has evicted is not delivered again after the wall clock has jumped forward", () => {
     const { lab: network } = lab({ maxSeen: 20, maxRumors: 5 })
     for (let id = 0; id < 50; id++) {
       network.advance(10)

@@ -12,19 +12,19 @@ const slack = 2000
 
 class ScanningStore {
   held: Array<HeldRumor> = []
-  recent: Array<{ readonly rumor: Rumor; displacedAt?: number | undefined }> = []
+  recent: Array<{ readonly rumor: Rumor; evictedAt?: number | undefined }> = []
 
   add(held: HeldRumor, now: number): ReadonlyArray<HeldRumor> {
-    const displaced = this.held.length === limits.maxRumors ? this.held.splice(0, 1) : []
-    for (const recent of this.recent) if (recent.rumor === displaced[0]?.rumor) recent.displacedAt = now
+    const evicted = this.held.length === limits.maxRumors ? this.held.splice(0, 1) : []
+    for (const recent of this.recent) if (recent.rumor === evicted[0]?.rumor) recent.evictedAt = now
     this.held.push(held)
     this.#remember(held.rumor)
-    return displaced
+    return evicted
   }
 
   addDuplicate(rumor: Rumor, now: number): void {
     const recent = this.recent.find((known) => known.rumor === rumor)
-    if (recent !== undefined) recent.displacedAt = undefined
+    if (recent !== undefined) recent.evictedAt = undefined
     else if (now - rumor.localPublishTime < limits.retention) this.#remember(rumor)
   }
 
@@ -45,9 +45,9 @@ class ScanningStore {
   }
 
   settled(now: number) {
-    return this.recent.filter(({ displacedAt, rumor }) => {
+    return this.recent.filter(({ evictedAt, rumor }) => {
       const age = now - rumor.localPublishTime
-      const isGone = displacedAt !== undefined && now - displacedAt >= slack
+      const isGone = evictedAt !== undefined && now - evictedAt >= slack
       return age >= settling && age < limits.retention && !isGone
     })
   }
@@ -80,7 +80,7 @@ const Step = Schema.Struct({
 })
 
 it.prop(
-  "the store equals a model that scans, also with late, displaced, pulled and fire-and-forget rumors",
+  "the store equals a model that scans, also with late, evicted, pulled and fire-and-forget rumors",
   [Arbitrary.array(Arbitrary.schema(Step), { minLength: 80, maxLength: 120 })],
   ([steps]) => {
     const store = new RumorStore(limits, 0, 1)

@@ -2,7 +2,7 @@
  * Calculates the ids of rumors that have large payloads.
  *
  * If a payload exceeds `maxStreamedSize` (60 KiB), the id of its rumor is a hash of the content. A node may receive
- * such a payload in pieces, and from several peers. The id shows whether one of the pieces was wrong.
+ * such a payload in chunks, and from several peers. The id shows whether one of the chunks was wrong.
  */
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Hex from "effect/encoding/Hex"
@@ -21,7 +21,7 @@ export const contentId = (
   { origin, payload, publishedAt, strategy, topic }: Content,
   cipher?: Cipher["Service"]
 ): number | undefined => {
-  // a payload this small is never sent in pieces
+  // a payload this small is never sent in chunks
   if (payload.length <= maxStreamedSize) return undefined
   // spaces are unambiguous separators, because topic names and node names contain no white space
   const text = `${topic} ${origin} ${publishedAt} ${strategy} ${Hex.encode((cipher?.sha256 ?? sha256)(payload))}`

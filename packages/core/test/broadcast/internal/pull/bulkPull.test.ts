@@ -286,7 +286,7 @@ describe("payloads that exceed the size of a response", () => {
     assert.deepStrictEqual(lab.machine.held, { rumors: 1, bytes: content.length })
   }
 
-  it("a very large payload is sent in pieces, and no response exceeds the limit", () => {
+  it("a very large payload is sent in chunks, and no response exceeds the limit", () => {
     const lab = wanting(a)
     let answers = 0
     while (lab.requests.length > 0) {
@@ -315,7 +315,7 @@ describe("payloads that exceed the size of a response", () => {
     }
   })
 
-  it("a very large payload arrives correctly even if one peer sends wrong pieces", () => {
+  it("a very large payload arrives correctly even if one peer sends wrong chunks", () => {
     const wrong = (message: PullResponse): Message => ({
       ...message,
       rumors: message.rumors.map((rumor) => ({ ...rumor, payload: rumor.payload.map((byte) => byte ^ 1) }))
@@ -324,7 +324,7 @@ describe("payloads that exceed the size of a response", () => {
       const lab = wanting(a, b, c)
       for (let i = 0; i < 60 && lab.requests.length > 0; i++) {
         const [request] = lab.requests as [Requested]
-        // two requests fail, so that the node switches peers and mixes correct and corrupt pieces
+        // two requests fail, so that the node switches peers and mixes correct and corrupt chunks
         if (i === 1 || i === 3) {
           lab.requests = []
           lab.answer(request, undefined)
@@ -344,7 +344,7 @@ describe("payloads that exceed the size of a response", () => {
     assert.deepStrictEqual(lab.delivered, [])
   })
 
-  it("the pieces of a payload count towards the memory limit, and are dropped when the retention time has passed", () => {
+  it("the chunks of a payload count towards the memory limit, and are dropped when the retention time has passed", () => {
     const lab = new Lab({
       maxBytes: 1_000_000,
       maxPayloadSize: 1_000_000,
@@ -355,12 +355,12 @@ describe("payloads that exceed the size of a response", () => {
       lab.receive(large(index), addressOf(index))
       const [exchange] = lab.requests.splice(0)
       if (exchange === undefined) break
-      const piece = rumor(index, { payload: payload(100_000) })
-      lab.answer(exchange, { _tag: "PullResponse", rumors: [piece], size: 900_000 })
+      const chunk = rumor(index, { payload: payload(100_000) })
+      lab.answer(exchange, { _tag: "PullResponse", rumors: [chunk], size: 900_000 })
       for (const request of lab.requests.splice(0)) lab.answer(request, undefined)
     }
     assert.strictEqual(lab.machine.pendingRequests, 5)
-    assert.isAbove(lab.dropped("PiecesFull"), 0)
+    assert.isAbove(lab.dropped("ChunksFull"), 0)
     lab.advance(10_000)
     for (const request of lab.requests.splice(0)) lab.answer(request, undefined)
     lab.advance(10_000)

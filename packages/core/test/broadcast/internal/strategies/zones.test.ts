@@ -70,7 +70,7 @@ describe("direct mail with zones", () => {
     assert.strictEqual(spread(0, size), 4)
   })
 
-  it("sends no second copy while a gateway fetches the pieces of a payload", () => {
+  it("sends no second copy while a gateway fetches the chunks of a payload", () => {
     const { cluster, entered } = make("abbb")
     cluster.latency = () => 150
     const id = cluster.publish(0, new Uint8Array(1_000_000))
