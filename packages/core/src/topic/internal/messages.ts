@@ -14,8 +14,8 @@ import { Uint32, Uint48 } from "../../internal/encoding/messageFields.ts"
  */
 const batch = {
   topic: TopicName.pipe(fieldId(1)),
-  /** The `processId` of the publisher (see `batch.ts`). Only the wire format calls it a session. */
-  session: Uint32.pipe(fieldId(2)),
+  /** The `processId` of the publisher (see `batch.ts`). */
+  processId: Uint32.pipe(fieldId(2)),
   /** The position of the batch among those of its process and topic, from 1. */
   number: Uint48.pipe(fieldId(3))
 }
@@ -44,7 +44,7 @@ export const maxNackedBatches = 48
 /** A negative acknowledgement: asks the publisher to send batches again. */
 export const BatchNack = Schema.TaggedStruct("BatchNack", {
   topic: batch.topic,
-  session: batch.session,
+  processId: batch.processId,
   /** The numbers of the missing batches, in ascending order. */
   numbers: Schema.Array(Uint48).check(Schema.isMaxLength(maxNackedBatches)).pipe(fieldId(3)),
   /** The member needs no batch that is older than this many milliseconds. */

@@ -10,7 +10,7 @@ const window = 7
 const smallStore = { maxBytes: 5_000_000 }
 
 const nack = (...numbers: Array<number>) =>
-  ({ _tag: "BatchNack", topic: "topic", session: processId, numbers, maxAge: 100_000 }) as const
+  ({ _tag: "BatchNack", topic: "topic", processId, numbers, maxAge: 100_000 }) as const
 
 /** Lets n1 acknowledge each batch at once, until the publisher waits for another reason. */
 const followWithN1 = (node: Node, topic = "topic") => {
@@ -33,7 +33,7 @@ describe("flow control", () => {
   it("an ack for a former process of the publisher acknowledges nothing", () => {
     const node = new Node()
     node.flood(100)
-    node.receive({ _tag: "BatchAck", topic: "topic", session: processId + 1, number: 5 })
+    node.receive({ _tag: "BatchAck", topic: "topic", processId: processId + 1, number: 5 })
     assert.strictEqual(node.accepted, window)
   })
 
@@ -147,7 +147,7 @@ describe("the latest number", () => {
     assert.deepStrictEqual(node.piggybacked(), [{
       _tag: "LatestBatch",
       topic: "topic",
-      session: processId,
+      processId,
       number: 1,
       age: 1000
     }])
@@ -200,7 +200,7 @@ describe("a nack", () => {
     node.clear()
     node.receive(nack(1))
     assert.deepStrictEqual(node.sent.map(({ message }) => message), [
-      { _tag: "BatchGap", topic: "topic", session: processId, number: 1, age: 70_000 }
+      { _tag: "BatchGap", topic: "topic", processId, number: 1, age: 70_000 }
     ])
   })
 

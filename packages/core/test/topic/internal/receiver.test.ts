@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { overTheWire } from "../../broadcast/internal/harness.ts"
 import { batch, Node, processId, range } from "./harness.ts"
 
-const position = (number: number, age = 0) => ({ topic: "topic", session: processId, number, age })
+const position = (number: number, age = 0) => ({ topic: "topic", processId, number, age })
 
 const acks = (node: Node) => node.messages("BatchAck").map(({ message }) => message.number)
 
@@ -30,7 +30,7 @@ describe("acks", () => {
     node.receive(batch(1))
     node.receive({ _tag: "LatestBatch", ...position(1) })
     assert.isEmpty(acks(node))
-    assert.deepStrictEqual(node.piggybacked(), [{ _tag: "BatchAck", topic: "topic", session: processId, number: 1 }])
+    assert.deepStrictEqual(node.piggybacked(), [{ _tag: "BatchAck", topic: "topic", processId, number: 1 }])
     assert.isEmpty(node.piggybacked())
   })
 
