@@ -17,7 +17,7 @@
  * delete alice   0     2         3
  * ```
  *
- * A copy that has missed the second change has the highest version 3, but its revisions add up to 2. It has a _gap_.
+ * A copy that has missed the second change has the highest version 3, but its revisions add up to 2. It has a _hole_.
  */
 import { IdMap } from "../../internal/collections/idMap.ts"
 import { fnv1a, mix } from "../../internal/numbers/hash.ts"
@@ -51,7 +51,7 @@ export class List {
   readonly fingerprint: number
   /** The number of changes that this copy contains: the sum of its revisions. */
   count = 0
-  /** The version up to which this copy has no gap. */
+  /** The version up to which this copy has no hole. */
   completeUpTo = 0
   bytes = 0
   stage: Stage = "Loading"

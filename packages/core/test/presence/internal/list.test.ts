@@ -9,7 +9,7 @@ const upTo = (maximum: number) => Schema.Int.check(Schema.isBetween({ minimum: 0
 const Change = Schema.Struct({ key: upTo(4), value: upTo(2), arrival: upTo(4) })
 
 it.prop(
-  "a copy knows its gaps, and one pull repairs any loss and reordering",
+  "a copy knows its holes, and one pull repairs any loss and reordering",
   { changes: Arbitrary.array(Arbitrary.schema(Change), { minLength: 10, maxLength: 40 }) },
   ({ changes }) => {
     const [own, copy] = [new OwnList("a", 1, () => {}), new List("a", 1, () => {})]
