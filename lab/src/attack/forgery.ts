@@ -50,7 +50,7 @@ export const withNewId = (rumor: Wire.Rumor): Wire.Rumor => ({
 const rumor = (topic: string, origin: string, publishedAt: number, payload: Uint8Array): Wire.Rumor =>
   withNewId({ _tag: "Rumor", id: 0, topic, origin, publishedAt, strategy, payload })
 
-/** The header of a batch: the session, the number 1, and no time since a previous batch. */
+/** The header of a batch: the process id, the number 1, and no time since a previous batch. */
 const firstBatch = [0, 0, 0, 0, 1, 0]
 
 export const publishAs = (attacker: Attacker, origin: string, now: number, text: string): void => {
