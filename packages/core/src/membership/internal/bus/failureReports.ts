@@ -2,8 +2,7 @@
  * Collects failure reports, and declares a member dead when a majority of the voters cannot reach it. This follows
  * Redis's `markNodeAsFailingIfNeeded`.
  *
- * In Redis's terms, a member is PFAIL (possibly failed) at each node that it does not answer. It becomes FAIL (dead)
- * when a majority of the voters reports it as PFAIL.
+ * `../../ClusterBus.ts` defines the states PFAIL and FAIL.
  */
 import * as MembershipMetrics from "../../metrics.ts"
 import type { Entry } from "../table/memberTable.ts"

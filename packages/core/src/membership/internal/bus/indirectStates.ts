@@ -1,9 +1,9 @@
 /**
  * Learns the state of a member that other members reach, but this node does not.
  *
- * Another member, the reporter, can mention a new member or a new incarnation in a gossip entry of its ping or pong.
- * A gossip entry describes one member but contains no metadata, so this node normally gets the full state from the
- * member's own pong. If that pong does not arrive, this node fetches the reporter's member table instead.
+ * A reporter (see `handshake.ts`) can mention a new member or a new incarnation in a gossip entry of its ping or pong.
+ * A gossip entry contains no metadata, so this node normally gets the full state from the member's own pong. If that
+ * pong does not arrive, this node fetches the reporter's member table instead.
  */
 import type { Address } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/collections/recentMap.ts"

@@ -1,8 +1,8 @@
 /**
  * Derives the events that users get from a change of the member table.
  *
- * A member is "gone" if it is dead or has left. Such a member can still reserve its name, so that no node at another
- * address takes the name yet (see `table/nameConflicts.ts`).
+ * A gone member (see `../../README.md`) can still reserve its name, so that no node at another address takes the name
+ * yet (see `table/nameConflicts.ts`).
  *
  * The events follow from the member that users see for a name, before and after the change:
  *

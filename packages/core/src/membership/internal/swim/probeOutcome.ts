@@ -12,7 +12,7 @@
  * | the target is unreachable           | warn                | no answer | warn, and no answer |
  * | otherwise                           | suspect, no answer  | no answer | suspect, no answer  |
  *
- * "Answer" and "no answer" are reports to the rest of the protocol, where they can decide a running suspicion. A member
+ * "Answer" and "no answer" are signals to the rest of the protocol, where they can decide a running suspicion. A member
  * is _unreachable_ if it runs, but never answers this node, for example because it advertises a wrong address.
  *
  * Only a periodic probe reaches this table if its target is dead or has left. `probing.ts` discards the other kinds in

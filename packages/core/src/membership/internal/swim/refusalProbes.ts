@@ -1,8 +1,9 @@
 /**
  * Probes a member whose port has refused a connection, directly and through other members at the same time.
- * `watching.ts` detects such refusals.
+ * `watching.ts` detects such a port.
  *
- * The node that has seen the refusal is called a witness. The times below are for a `probeTimeout` of 500 ms:
+ * The node whose connection the port has refused is called a witness. The times below are for a `probeTimeout` of
+ * 500 ms:
  *
  * ```text
  * time     witness                              other nodes

@@ -1,5 +1,5 @@
 /**
- * Chooses the relays for an indirect probe, which are the members that this node asks to ping the target.
+ * Chooses the relays for an indirect probe (see `indirectProbes.ts`).
  *
  * It prefers two peers that have worked before: the one that last forwarded an ack of this target, and the one that last
  * forwarded any ack. With random relays alone, a node with few working links would often ask only peers that it cannot

@@ -1,5 +1,5 @@
 /**
- * Decides which entry of the member table owns a name. An entry is "gone" if its member is dead or has left.
+ * Decides which entry of the member table owns a name. `../../README.md` defines the term _gone_.
  *
  * Several entries can "claim" the same name, but users see only one of them, the "owner". For example, `web-1` crashes
  * at address A, and restarts at address B. The table now has two entries for `web-1`. The entry at A has the earlier
