@@ -1,8 +1,8 @@
 /**
  * Speeds up a shutdown by running the handoffs of several layers in parallel.
  *
- * In a handoff, a layer transfers its data to another member when the layer closes. Layers close one after another, so
- * each handoff would wait for the round trips of the previous one.
+ * A layer runs its handoff when it closes. Layers close one after another, so each handoff would wait for the round
+ * trips of the previous one.
  *
  * Suppose that the layers A, B, C and D close in this order. A hands off alone, because the application may be closing
  * only this one layer. B begins right after A has finished, which suggests a shutdown. So this module hands off the

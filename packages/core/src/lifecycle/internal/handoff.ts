@@ -1,5 +1,5 @@
 /**
- * Hands off one piece of a leaving node's data to a member that stays in the cluster.
+ * Hands off one part of a leaving node's data to a member that stays in the cluster.
  *
  * ```text
  * leaving node                               member
