@@ -1,10 +1,10 @@
 /**
  * The border between the broadcast protocol and a reliable protocol on top of it.
  *
- * The broadcast protocol (the _lower layer_) spreads payloads as _rumors_, with best effort: it promises no order, and
- * it does not notice a loss. The folder `topic` (the _upper layer_) adds both. It numbers its rumors, and calls them
- * _batches_. The two state machines run as one protocol of the node and call each other directly, so a defect in one of
- * them restarts both.
+ * The broadcast protocol (the _lower layer_) spreads payloads as rumors, with best effort: it promises no order, and it
+ * does not notice a loss. The folder `topic` (the _upper layer_) adds both. Its rumors carry batches (see
+ * `../topic/README.md`). The two state machines run as one protocol of the node and call each other directly, so a
+ * defect in one of them restarts both.
  *
  * Calls go in both directions, and can nest. For example, this is one step of `publish`:
  *

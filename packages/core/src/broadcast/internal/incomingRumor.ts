@@ -1,7 +1,6 @@
 /**
- * Decides what a node does with a _rumor_, a payload with an id, that has arrived from a peer. It does not matter
- * whether the rumor has come in a datagram or over a connection. `machine.ts` collects the facts, and carries the
- * decision out:
+ * Decides what a node does with a rumor that has arrived from a peer. It does not matter whether the rumor has come in
+ * a datagram or over a connection. `machine.ts` collects the facts, and carries the decision out:
  *
  * | outcome           | the node                                                                                      |
  * | ----------------- | --------------------------------------------------------------------------------------------- |
