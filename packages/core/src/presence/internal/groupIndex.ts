@@ -1,6 +1,6 @@
 /**
- * Sorts the entries of one presence service into groups, such as the users in each room. A `Slot` holds one entry, and
- * its _owner_ is the node that has published it.
+ * Sorts the entries of one presence service into groups, such as the users in each room. `../README.md` defines the
+ * terms _slot_ and _owner_.
  *
  * A group shows each key once. If several owners have the key, it shows the entry of the owner with the lowest name, so
  * that all nodes show the same entry.

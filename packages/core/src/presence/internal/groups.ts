@@ -4,8 +4,8 @@
  * own group.
  *
  * To find the group of an entry, the node must run the schemas and the group function. These are application code,
- * which must not run in the node's main loop. Changes are recorded in that loop (in a _step_), so they first wait in a
- * buffer. A background fiber or the next read then puts them into the index of the groups.
+ * which must not run in the node's main loop. Changes are recorded in that loop, so they first wait in a buffer. A
+ * background fiber or the next read then puts them into the index of the groups.
  */
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"

@@ -1,8 +1,8 @@
 /**
  * The messages with which nodes compare and repair their copies of presence lists. `machine.ts` shows the exchange.
  *
- * A _list_ holds the entries that one process, its _owner_, has published. Each entry occupies a _slot_. The changes of
- * a list are numbered, and the _version_ of a slot is the number of its last change (see `list.ts`).
+ * The version of a slot is the version that its list had after the last change of this slot. `../README.md` defines the
+ * terms _owner_, _list_, _slot_ and _version_.
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"

@@ -1,7 +1,6 @@
 /**
- * A slot of a presence list, and its encoding. A _list_ holds the entries that one process, its _owner_, has published.
- * Each entry occupies one _slot_, which is _free_ after the entry was deleted. The owner broadcasts changed slots as
- * rumors.
+ * A slot of a presence list, and its encoding. A slot is _free_ after its entry was deleted. The owner broadcasts
+ * changed slots as rumors. `../README.md` defines the terms _owner_, _list_ and _slot_.
  *
  * The encodings have these fields:
  *

@@ -1,7 +1,6 @@
 /**
- * The presence lists at a node. A _list_ holds the entries that one process, its _owner_, has published, and each entry
- * occupies a _slot_ (see `list.ts`). The table has the node's own list, and a copy of the list of each live owner. The
- * table survives a restart of the protocol.
+ * The presence lists at a node. The table has the node's own list, and a copy of the list of each live owner. The table
+ * survives a restart of the protocol. `../README.md` defines the terms _owner_, _list_ and _slot_.
  */
 import { List, type OnEntry, OwnList, slotOverhead } from "./list.ts"
 import type { Slot } from "./slot.ts"
