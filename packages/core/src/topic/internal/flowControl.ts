@@ -2,8 +2,7 @@
  * Decides when `publish` waits (`whyWait`), and which state a member has on a topic (`stateOf`). `progress.ts` measures
  * the facts about each member.
  *
- * The publisher groups its messages into numbered _batches_, and keeps the recent ones in a _log_. It _pushes_ a batch
- * by sending it without a request. A _window_ is the unit of flow control, at most 256 KiB of batches (see `log.ts`).
+ * `../README.md` defines the terms _batch_, _log_, _push_, _window_ and _gap_.
  *
  * ## When `publish` waits
  *
@@ -25,7 +24,7 @@
  * down. For example, a member's link becomes slow during a flood. The member falls behind, and is `Lagging`. When the
  * log is about to evict batches that the member lacks, `publish` waits. If the member catches up, it has lost nothing.
  * If it is still far behind after 4 s, it becomes `Overloaded`. `publish` then continues, and the member's subscribers
- * get a _gap_, a notice of missed messages, for the batches that it cannot fetch in time.
+ * get a gap for the batches that it cannot fetch in time.
  *
  * | state        | the member                                 | gets pushes | `publish` waits to prevent a loss |
  * | ------------ | ------------------------------------------ | ----------- | --------------------------------- |

@@ -12,8 +12,8 @@
  * `Overdue` exists because a partition can end, and 7 can then still arrive. The subscribers get only one gap for a
  * hole, however many ticks report it (`Sequence.reportGap`).
  *
- * In each stage, the tick can also send a _nack_, which asks the publisher for the missing batches. The first one waits
- * for half a second, because gossip usually brings 7.
+ * In each stage, the tick can also send a nack to the publisher, for the missing batches. The first one waits for half
+ * a second, because gossip usually brings 7.
  *
  * A download can keep a hole `Expected` beyond `gapTimeout` (rule 3 of `stageOf`).
  *

@@ -1,10 +1,10 @@
 /**
- * The batches that this process has published recently. A _batch_ is a numbered group of messages, which travels as one
- * rumor. The publisher needs the batches to answer nacks, and to measure how far each member is behind.
+ * The batches that this process has published recently. The publisher needs the batches to answer nacks, and to measure
+ * how far each member is behind. `../README.md` defines the term _batch_.
  *
- * A log shares its payloads with the _store_, in which the node keeps the recent rumors of all nodes. But the log keeps
- * a batch even if the rumors of other nodes have evicted it from the store. So a flood on one topic cannot evict the
- * messages of a quiet topic.
+ * A log shares its payloads with the rumor store of the broadcast, which has the recent rumors of all nodes. But the
+ * log keeps a batch even if the rumors of other nodes have evicted it from the store. So a flood on one topic cannot
+ * evict the messages of a quiet topic.
  */
 import { type Limits, maxStreamedSize } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"

@@ -1,6 +1,5 @@
 /**
- * The messages that make topics reliable. A publisher groups the messages of a topic into numbered _batches_, which
- * travel as rumors. `machine.ts` shows the exchange.
+ * The messages that make topics reliable. `../README.md` defines the term _batch_. `machine.ts` shows the exchange.
  *
  * @since 0.1.0
  */

@@ -1,7 +1,6 @@
 /**
- * The messages that were passed to `publish`, but that are not in a numbered batch yet. A _batch_ is a group of
- * messages that the node broadcasts together. A _step_ is one call of the topics' state machine by the node's main
- * loop.
+ * The messages that were passed to `publish`, but that are not in a numbered batch yet. `../README.md` defines the
+ * terms _batch_, _step_ and _turn_.
  *
  * A message first _waits_ in the queue of its topic, until a step handles it and flow control allows more messages. It
  * then enters the topic's _open batch_. The node publishes an open batch when it is full, and at the end of the current

@@ -1,9 +1,9 @@
 /**
- * The reorder buffer for the batches of one publishing process on one topic. A _batch_ is a numbered group of messages.
+ * The reorder buffer for the batches of one publishing process on one topic. `../README.md` defines the terms _batch_,
+ * _hole_ and _gap_.
  *
- * A batch that overtakes an earlier one waits here. A range of missing numbers is called a _hole_. For example, after
- * the batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4. A _gap_ is the
- * report of a hole to the subscribers.
+ * A batch that overtakes an earlier one waits here. For example, after the batches 1, 2 and 5, the next number is 3,
+ * the batch 5 waits, and the hole consists of 3 and 4.
  *
  * A subscriber gets only the batches whose time is not before its start. But that time is an
  * estimate, so three consecutive batches can have the times 100, 98 and 105. A subscriber that started at 99 would then

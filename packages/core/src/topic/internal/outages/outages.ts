@@ -1,6 +1,6 @@
 /**
- * Notices that this node has been out of reach for longer than the _retention_, which is the time for which nodes keep
- * the messages of topics. The subscribers then get a _gap_, which tells them that they have missed messages.
+ * Notices that this node has been out of reach for longer than the retention, and gives the subscribers a gap.
+ * `../../README.md` defines the terms _retention_ and _gap_.
  *
  * For example, the retention is one minute, and this node is cut off for five minutes. In the first minute, another
  * node publishes a message and ends. When the link returns, all nodes have dropped that message, and no later sequence

@@ -15,7 +15,7 @@
  *
  * | event                                          | from                | to         | the split   |
  * | ---------------------------------------------- | ------------------- | ---------- | ----------- |
- * | it and another member are missing for too long | `Lost`              | `Split`    | is long     |
+ * | it and another member are unreachable too long | `Lost`              | `Split`    | is long     |
  * | a new member appears, and may have replaced it | `Split`             | `Replaced` | ends        |
  * | it answers again, or has left                  | `Split`, `Replaced` | removed    | ends        |
  * | it answers again, or has left                  | `Lost`              | removed    |             |
