@@ -1,6 +1,5 @@
 /**
- * Estimates when a canary has reached one member. A canary is a test message that one node, the origin, broadcasts to
- * measure the propagation time.
+ * Estimates when a canary has reached one member. `../../README.md` defines the terms _canary_ and _origin_.
  *
  * The origin learns of the arrival in two ways. The member may send an ack as soon as it gets the canary. The origin
  * also sends queries, which ask for how long the member has had the canary. A reply with that time is a reading.

@@ -1,6 +1,6 @@
 /**
- * The messages that measure the propagation time. One node, the origin, broadcasts a test message called a canary. The
- * other messages tell the origin when the canary has reached each member. `machine.ts` shows the exchange.
+ * The messages that measure the propagation time. They tell the origin when its canary has reached each member.
+ * `../../README.md` defines the terms _canary_ and _origin_. `machine.ts` shows the exchange.
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
