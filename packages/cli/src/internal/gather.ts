@@ -1,8 +1,8 @@
 /**
  * Fetches the status documents of the nodes over HTTP, without joining their cluster.
  *
- * The command first asks its "targets": the nodes on this machine, or those that `--url` names. If they list further
- * members, a target acts as a "relay", and fetches the documents of those members.
+ * The command first asks its targets (see `targets.ts`). If they list further members, a target acts as a "relay", and
+ * fetches the documents of those members.
  */
 import * as Overview from "@effect-gossip/core/Overview"
 import * as Status from "@effect-gossip/core/Status"

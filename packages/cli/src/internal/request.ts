@@ -1,5 +1,5 @@
 /**
- * Sends one request to the routes of `GossipHttp` at a "target", which is a node on this machine or behind a URL.
+ * Sends one request to the routes of `GossipHttp` at a target (see `targets.ts`).
  *
  * The module uses Node's HTTP client instead of Effect's `HttpClient`, because a request must go to a Unix socket, or
  * to one chosen address of a DNS name.
