@@ -1,6 +1,6 @@
 /**
- * Combines the store operations of many entities into batches (group commit). A **job** is one operation for one
- * entity. An **attempt** sends the jobs that are waiting to the store, as one batch.
+ * Combines the store operations of many entities into **store batches** (group commit). A **job** is one operation for
+ * one entity. An **attempt** sends the jobs that are waiting to the store, as one batch.
  *
  * If one row is locked in the database, its whole batch is blocked. To find that row without delaying the other
  * entities, the jobs pass through up to three queues, called **lanes**. Each lane has at most one attempt in flight.

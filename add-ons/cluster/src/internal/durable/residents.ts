@@ -7,8 +7,7 @@
  *   user is **idle**.
  *
  * If more than `limit` entities are loaded, the one that has been idle for the longest time is unloaded. It then gives
- * up its **claim** (the right to write its row). If an entity has lost its claim for any reason, its next use loads it
- * again.
+ * up its claim (see `README.md`). If an entity has lost its claim for any reason, its next use loads it again.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import type * as Context from "effect/Context"

@@ -2,9 +2,9 @@
  * The handlers that Effect Cluster gets for a durable entity. Each one loads the entity if necessary. It then runs the
  * application's handler (the **user handler**), or answers an internal request for the entity's state or events.
  *
- * A user handler needs two rights. The **lock** of the shard lets this runner run the entity. The **claim**, which the
- * runner gets when it loads the entity, lets it write the entity's row (see `activation.ts`). A call also waits for
- * the entity's **mutex**, so that the handlers run one at a time. Only a handler with `Rpc.fork` skips the mutex.
+ * A user handler needs two rights. The lock of the shard lets this runner run the entity. The claim lets it write the
+ * entity's row (see `activation.ts`). A call also waits for the entity's mutex, so that the handlers run one at a time.
+ * Only a handler with `Rpc.fork` skips the mutex.
  */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import type { Clock } from "effect/Clock"

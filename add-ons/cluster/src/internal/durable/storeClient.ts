@@ -1,11 +1,10 @@
 /**
  * The access of one process to the store. It batches the operations of all entities, and repeats failed attempts.
  *
- * A **claim** makes this process the owner of an entity's row. A **receipt** is the stored reply of a call with an
- * idempotency key.
+ * `README.md` defines the terms _claim_, _receipt_ and _store batch_.
  *
- * Each kind of operation has its own batches (see `batches.ts`). Their function `run` makes one attempt, and returns a
- * function that finds the result for each input of the batch.
+ * Each kind of operation has its own store batches (see `batches.ts`). Their function `run` makes one attempt, and
+ * returns a function that finds the result for each input of the batch.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"

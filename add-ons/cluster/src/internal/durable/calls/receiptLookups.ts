@@ -1,9 +1,9 @@
 /**
- * Searches for the receipts of one entity. A **receipt** is the stored reply of a call with an idempotency key.
+ * Searches for the receipts of one entity. `../README.md` defines the terms _receipt_, _mutex_ and _store batch_.
  *
- * A search starts before its call has the entity's mutex (exclusive access), so that the queries of all waiting calls
- * can share one batch. The store's answer can therefore be outdated when the handler starts. So if the entity commits a
- * receipt with the same id meanwhile, that receipt replaces the answer.
+ * A search starts before its call has the entity's mutex, so that the queries of all waiting calls can share one store
+ * batch. The store's answer can therefore be outdated when the handler starts. So if the entity commits a receipt with
+ * the same id meanwhile, that receipt replaces the answer.
  *
  * For example, two calls with the key `abc` arrive together, and neither query finds a receipt. The first call runs,
  * and commits its receipt. The second call must see this receipt, because it would otherwise run too.

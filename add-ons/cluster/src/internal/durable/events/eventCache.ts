@@ -1,9 +1,9 @@
 /**
- * The recent events of one entity, decoded once for all its **followers** (the readers of its events) in this process.
+ * The recent events of one entity, decoded once for all its followers in this process. `../README.md` defines the terms
+ * _follower_, _cursor_ and _page_.
  *
- * A **cursor** names a position in the entity's history. The cache maps each cursor to the event after it, so the events
- * form a chain. For example, the key `abc-16` leads to the event with the cursor `abc-17`, which is the key of the next
- * event. The events arrive in **pages**, which are batches of consecutive events.
+ * The cache maps each cursor to the event after it, so the events form a chain. For example, the key `abc-16` leads to
+ * the event with the cursor `abc-17`, which is the key of the next event.
  */
 import * as Arr from "effect/Array"
 import type { PersistenceError } from "effect/cluster/ClusterError"

@@ -1,12 +1,12 @@
 /**
- * Serves the stored state and the events of an entity to its followers, which are the readers of `follow` and `states`.
- * `feed.ts` is the followers' side.
+ * Serves the stored state and the events of an entity to its followers. `../README.md` defines the terms _follower_,
+ * _cursor_ and _activation_. `feed.ts` is the followers' side.
  *
- * Events have the positions 1, 2, 3 and so on. A follower names a position with a **cursor**, such as `<epoch>-17`. The
+ * Events have the positions 1, 2, 3 and so on. A follower names a position with a cursor, such as `<epoch>-17`. The
  * epoch is a unique id of the entity's row, so a cursor never matches a row that was created later.
  *
  * The row stores the bounds of the history: it has the events after the position `trimmed`, up to `last`. The entity's
- * last deletion has the position `deleted`. All functions take an `activation`, which is the entity in memory.
+ * last deletion has the position `deleted`.
  */
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"

@@ -1,6 +1,6 @@
 /**
- * Implements the `State` that the handlers of a durable entity use. Each running handler has its own draft, which
- * collects its uncommitted changes. An operation goes to the draft of the handler in whose fiber it runs.
+ * Implements the `State` that the handlers of a durable entity use. Each running handler has its own draft
+ * (`draft.ts`). An operation goes to the draft of the handler in whose fiber it runs.
  */
 import * as Arr from "effect/Array"
 import * as DateTime from "effect/DateTime"

@@ -1,4 +1,4 @@
-/** Sends and receives wake-ups. A **wake-up** is an internal call that makes an entity run its due timers. */
+/** Sends and receives wake-ups, which `../README.md` defines. */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"
 import * as EntityId from "effect/cluster/EntityId"

@@ -1,5 +1,5 @@
 /**
- * Wakes durable entities when their timers are due. A **wake-up** loads an entity, and runs its due timers.
+ * Wakes durable entities when their timers are due. `../README.md` defines the term _wake-up_.
  *
  * The runner keeps a schedule of the next few seconds in memory, and fills it by polling the store. A commit adds its
  * timers to the schedule directly. So a new timer does not wait for a poll, and polls can be rare. Each entity type has
