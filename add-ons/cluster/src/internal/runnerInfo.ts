@@ -1,6 +1,6 @@
 /**
- * A **runner** is a process that hosts entities. It announces its address and its settings in the metadata of its
- * gossip member. This file defines that metadata, and converts it to and from the `Runner` of Effect Cluster.
+ * A runner announces its address and its settings in the metadata of its gossip member. This file defines that
+ * metadata, and converts it to and from the `Runner` of Effect Cluster.
  */
 import { isLive, type Member } from "@effect-gossip/core/Membership"
 import * as Metadata from "@effect-gossip/core/Metadata"

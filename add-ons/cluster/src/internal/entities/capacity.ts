@@ -2,9 +2,8 @@
  * Applies the option `maxResidentEntities` in place of Effect Cluster.
  *
  * Effect counts all entities together, and frees idle ones only every 5 s. So calls to many ids of one durable type
- * would keep all other entities from starting. Here, the limit applies only to **plain** entities, which are those that
- * are not durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable
- * ones.
+ * would keep all other entities from starting. Here, the limit applies only to the entities that are not durable. Each
+ * of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable ones.
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { Status } from "@effect-gossip/core/Status"

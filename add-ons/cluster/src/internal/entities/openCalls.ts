@@ -3,9 +3,8 @@
  *
  * Effect Cluster can drop a call without a reply. With this list, the runner can still answer it.
  *
- * A runner may run an entity only while it holds the **lock** of the entity's shard. An **activation** is one run of an
- * entity on this runner. It **retires** when its shard moves or its runner stops. If that interrupts a call, the runner
- * can **mark** the reply, which tells the caller to send the call again, to the current owner of the shard.
+ * If an activation retires and thereby interrupts a call, the runner can mark the reply, so that the caller sends the
+ * call again. `../../README.md` defines the terms _activation_, _retire_ and _mark_.
  */
 import type * as Cause from "effect/Cause"
 import type { EntityAddress } from "effect/cluster/EntityAddress"

@@ -1,6 +1,6 @@
 /**
- * Ends the open streams of an entity that is retiring, which means that it must stop, for example because its shard
- * moves. The streams get a grace period, and their callers then start them again at the next owner.
+ * Ends the open streams of an entity that is retiring (see `activation.ts`), for example because its shard moves. The
+ * streams get a grace period, and their callers then start them again at the next owner.
  *
  * Otherwise, Effect Cluster would keep the shard's lock until `entityTerminationTimeout`, and all entities of the shard
  * would stall.

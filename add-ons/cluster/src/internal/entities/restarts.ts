@@ -1,16 +1,16 @@
 /**
- * Makes sure that each call ends, even if its entity keeps having defects (unexpected exceptions).
+ * Makes sure that each call ends, even if its entity keeps having defects.
  *
  * After a defect in a handler, Effect Cluster **restarts** the entity: it pauses, builds new handlers, and gives them
  * the open calls again. It does so without a limit, so a call whose handler always throws would never end. This module
  * fails such a call once its defects have gone on for `retryTime`.
  *
- * An entity can also **retire** during the pause: it must stop, for example because its shard moves. Effect Cluster
- * would keep the shard until the end of the pause, and then drop the calls without a reply. This module ends the pause
- * early, and makes the callers repeat the dropped calls.
+ * An entity can also retire during the pause, for example because its shard moves. Effect Cluster would keep the shard
+ * until the end of the pause, and then drop the calls without a reply. This module ends the pause early, and makes the
+ * callers repeat the dropped calls.
  *
- * An **activation** is one run of an entity on this runner, with all its restarts. Its flag `hasStarted` is false
- * during the first build of the handlers.
+ * `activation.ts` defines the terms _activation_ and _retire_. The flag `hasStarted` of an activation is false during
+ * the first build of the handlers.
  */
 import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Cause from "effect/Cause"

@@ -2,8 +2,8 @@
  * The internal RPCs that each durable entity has in addition to its own. Stored data is sent as JSON text, and the
  * receiving process decodes it.
  *
- * `Wake` runs timers. The other RPCs serve **followers**, which read the events or the states of an entity. A
- * **cursor** names a position in the entity's history of events. `feed.ts` shows the exchange.
+ * `Wake` runs timers. The other RPCs serve followers. `../../README.md` defines the terms _follower_ and _cursor_.
+ * `feed.ts` shows the exchange.
  */
 import * as Entity from "effect/cluster/Entity"
 import * as Rpc from "effect/rpc/Rpc"

@@ -9,8 +9,8 @@
  * This file wraps Effect's service `Runners`, which sends each attempt. Only that service sees all attempts, because both
  * the clients (`entityClients.ts`) and Effect Cluster repeat calls.
  *
- * A **discarded** call has the option `discard`, so its caller waits for no reply. A **mark** is a special interruption
- * that makes the client repeat a call (see `../messages/repeats.ts`).
+ * A **discarded** call has the option `discard`, so its caller waits for no reply. `../../README.md` defines the term
+ * _mark_.
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { monotonicMillis } from "@effect-gossip/lease/internal"

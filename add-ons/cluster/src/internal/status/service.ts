@@ -1,6 +1,5 @@
 /**
- * Provides the service `ClusterStatus`. Each runner publishes its shards in a `Presence` of `core`: a collection in
- * which each node writes its own entries, and reads those of all nodes.
+ * Provides the service `ClusterStatus`. Each runner publishes its shards in a `Presence` of `core`.
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"

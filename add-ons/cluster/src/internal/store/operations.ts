@@ -3,8 +3,8 @@
  * fields. `dialect.ts` has the parts that differ between PostgreSQL and SQLite.
  *
  * There are three tables. `entities` has one row for each entity, `events` has their histories, and `receipts` has the
- * replies to calls with an idempotency key. A **batch** holds the inputs of one operation for many entities. It is
- * passed as one JSON parameter, whatever its size.
+ * replies to calls with an idempotency key. A store batch (see `../durable/README.md`) is passed as one JSON parameter,
+ * whatever its size.
  */
 import * as Effect from "effect/Effect"
 import type { SqlClient } from "effect/sql/SqlClient"

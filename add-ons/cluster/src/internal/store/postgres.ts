@@ -2,7 +2,7 @@
  * The entity store on PostgreSQL. Each commit is a single, unnamed statement. So it works through every connection
  * pooler, and no transaction stays open that would keep row locks while a runner is frozen.
  *
- * The store must return only data that survives a failover to a synchronous standby. A plain query does not guarantee
+ * The store must return only data that survives a failover to a synchronous standby. A query alone does not guarantee
  * that, for two reasons:
  *
  * - If the wait of a commit for the standby is cancelled, the commit becomes visible before the standby has it.

@@ -1,5 +1,5 @@
 /**
- * A session of PostgreSQL that holds advisory locks.
+ * A **lock session** is the PostgreSQL session that holds the advisory locks of a runner.
  *
  * The session fails at its first error, when the database has not answered for `lockTimeout`, or when Effect's storage
  * gives up the connection. A failed session runs no further statement, but keeps its locks until its scope closes.

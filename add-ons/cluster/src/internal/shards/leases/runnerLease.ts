@@ -1,13 +1,13 @@
 /**
  * Acquires and keeps the lease on a machine id. A process is a runner while it holds such a lease.
  *
- * The runner also holds a second lease, its **label**, whose name contains its number of shards. An example is
+ * The runner also holds its label as a second lease, whose name contains its number of shards. An example is
  * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
- * shards at the same time, and find each other by these labels (see `runnerAnnouncement.ts`). Such a difference is a
- * **conflict**.
+ * shards at the same time, and find each other by these labels (see `runnerAnnouncement.ts`, which defines labels and
+ * conflicts).
  *
- * A process is **admitted** as a runner if it reaches most other runners. If it fails to reach them for two lease
- * durations, it is **cut off**, and releases its leases. `admission.ts` has the exact rules.
+ * A process is admitted as a runner if it reaches most other runners. If it fails to reach them for two lease
+ * durations, it is cut off, and releases its leases. `admission.ts` has the exact rules.
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { Lease } from "@effect-gossip/lease/Lease"
