@@ -1,7 +1,7 @@
 /**
  * A claim tells other nodes which lease store a node uses. The node publishes it as an announcement: a named value in
- * its answer to `LocalNode.queryNodeInfo`, which other nodes can read before they join. A node that claims another store
- * is called a rival. `storeGuard.ts` describes the check for rivals.
+ * its answer to `LocalNode.queryNodeInfo`, which other nodes can read before they join. `storeGuard.ts` uses the claims
+ * to find rivals, which `rivals.ts` defines.
  */
 import { Address } from "@effect-gossip/core/Address"
 import type { Answer } from "@effect-gossip/core/LocalNode"

@@ -1,5 +1,5 @@
 /**
- * Decides how soon a process that waits for a lease reads the lease table again. That record lists the holder of each
+ * Decides how soon a process that waits for a lease reads the lease table again. The table lists the holder of each
  * lease, and the queue of its waiters. The store does not announce a release, so a waiter asks often while its queue
  * moves, and less often the longer the queue stands still.
  *

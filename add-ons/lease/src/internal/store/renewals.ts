@@ -1,6 +1,6 @@
 /**
- * Decides when this process renews its session, and how long it waits for the store to confirm a renewal. The session
- * is the record that shows that the process is running. `storeSession.ts` writes it.
+ * Decides when this process renews its session, and how long it waits for the store to confirm a renewal.
+ * `storeSession.ts` writes the session. `../../README.md` defines the term _lease session_.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

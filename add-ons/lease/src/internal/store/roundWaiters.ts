@@ -1,9 +1,9 @@
 /**
- * Tells waiting fibers and new scheduled jobs about the end of a round, which is one update of the lease table.
+ * Tells waiting fibers and new scheduled jobs about the end of a round. `../../README.md` defines the terms _round_ and
+ * _standby_.
  *
- * A fiber that waits for a lease is normally woken after each round. The exception is a "standby": a fiber that waits
- * for the lease of a scheduled job. A standby can wait for months, so it is woken only when its request was granted,
- * refused or cancelled.
+ * A fiber that waits for a lease is normally woken after each round. The exception is the fiber of a standby. A standby
+ * can wait for months, so it is woken only when its request was granted, refused or cancelled.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

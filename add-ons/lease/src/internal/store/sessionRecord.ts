@@ -1,6 +1,6 @@
 /**
- * A session is the record in a lease store with which a process shows that it is running. The process rewrites the
- * record regularly. If it stops doing so, other processes delete the record, and can then take its leases.
+ * A _lease session_ is the record in a lease store with which a process shows that it is running. The process rewrites
+ * the record regularly. If it stops doing so, other processes delete the record, and can then take its leases.
  */
 import { Address } from "@effect-gossip/core/Address"
 import * as Option from "effect/Option"

@@ -1,6 +1,5 @@
 /**
- * Creates, renews and deletes the session of this process. A session is the record in a lease store with which a
- * process shows that it is running.
+ * Creates, renews and deletes the session of this process. `../../README.md` defines the term _lease session_.
  */
 import { secretBytes, withinAtStop } from "@effect-gossip/core/AddOn"
 import { LocalNode } from "@effect-gossip/core/LocalNode"

@@ -1,10 +1,8 @@
 /**
  * Returns the intervals and timeouts of `storeClient.ts` for a lease duration, in milliseconds.
  *
- * A **session** is the record in the lease store that a process rewrites, or **renews**, to show that it is running.
- * One further record, the **table**, says which session holds which leases. In a **round**, a process reads the table,
- * and writes its pending changes. If another process has written first, that is a **conflict**, and the round tries
- * again. After too many conflicts, a process is **starving**: it sets the flag `isStarving` in its session, so that the
+ * `../../README.md` defines the terms _lease session_, _lease table_ and _round_. After too many conflicts with the
+ * writes of other processes, a process is **starving**: it sets the flag `isStarving` in its session, so that the
  * others pause and let it write.
  *
  * For example, with leases of 3 s, a process renews its session every 600 ms, and pauses at most 300 ms between rounds.
