@@ -1,4 +1,4 @@
-/** Converts the failures of effects into plain errors, so that no value of Effect reaches the application. */
+/** Converts the failures of effects into ordinary errors, so that no value of Effect reaches the application. */
 import * as Cause from "effect/Cause"
 import * as Predicate from "effect/Predicate"
 import { GossipError } from "../GossipError.ts"
