@@ -1,8 +1,8 @@
 /**
  * Decides whether a node may have missed cache invalidations, and must therefore drop its whole cache.
  *
- * A sender publishes invalidated keys in numbered batches, and marks its last batch before it stops. While it runs, it
- * is "listed": it has an entry in `Presence` with the number of its latest batch. There are two signs of a loss.
+ * A sender numbers its key batches (see `../README.md`), and marks its last batch before it stops. While it runs, it is
+ * "listed": it has an entry in `Presence` with the number of its latest batch. There are two signs of a loss.
  *
  * The first sign is a missing number. For example, a sender is listed with the number 7, but only the batches 1 to 6
  * have arrived. If batch 7 is still missing after 5 s, the node drops its cache.

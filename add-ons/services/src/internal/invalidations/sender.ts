@@ -1,6 +1,6 @@
 /**
- * Publishes invalidated keys in numbered batches, and lists the number of the latest batch in `Presence`. A node that
- * misses a number "drops everything": it clears its cache, or reruns all queries.
+ * Publishes invalidated keys in numbered key batches, and lists the number of the latest batch in `Presence`. A node
+ * that misses a number drops everything. `../../README.md` defines the terms _key batch_ and _drop everything_.
  */
 import { makeLogLimit } from "@effect-gossip/core/AddOn"
 import * as Effect from "effect/Effect"

@@ -1,7 +1,7 @@
 /**
- * Applies the invalidations of other senders. It also tells a `LossDetector` about their batches, and about the senders
- * that `Presence` lists. If the detector finds a loss, the subscriber "drops everything": it clears its cache, or reruns
- * all queries.
+ * Applies the invalidations of other senders. It also tells a `LossDetector` about their key batches, and about the
+ * senders that `Presence` lists. If the detector finds a loss, the subscriber drops everything. `../../README.md`
+ * defines the terms _key batch_ and _drop everything_.
  */
 import { ReportDefect } from "@effect-gossip/core/AddOn"
 import { type Member, Membership } from "@effect-gossip/core/Membership"

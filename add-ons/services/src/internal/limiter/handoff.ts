@@ -1,8 +1,8 @@
 /**
  * Moves the counts of rate limits between nodes when the owners of their keys change.
  *
- * A count is the state of one limit, such as "40 of 100 tokens are used". One node owns each key, and a handoff moves
- * the key's count to a new owner, which would otherwise start again at 0 used tokens.
+ * A new owner would otherwise start again at 0 used tokens. `../../README.md` defines the terms _count_, _owner_ and
+ * _role_.
  *
  * There is a single rule: a node sends each of its counts to the current owner, unless that owner is known to have it.
  * This covers a join, a stop, a crash and the end of a partition. For example, a join consists of these RPCs:
@@ -18,7 +18,7 @@
  * The new owner already gets requests to consume tokens while the counts are on their way. So until the handoff is
  * complete, it first reads the count of each requested key from the peers, which are then called its "sources".
  *
- * The "role" of a node is first `Joining`, then `Owner`, and finally `Leaving`. A node states its role in these RPCs.
+ * A node states its role in these RPCs.
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"

@@ -1,7 +1,6 @@
 /**
- * Assigns the key of each rate limit to one node, its owner, by consistent hashing. A node has the role `Joining` while
- * it starts, then `Owner`, and `Leaving` while it stops. Keys go to the nodes with the role `Owner`. If there is none,
- * as in a new cluster, they go to the nodes with the role `Joining`.
+ * Assigns the key of each rate limit to one node, its owner, by consistent hashing. Keys go to the nodes with the role
+ * `Owner` (see `../../README.md`). If there is none, as in a new cluster, they go to the nodes with the role `Joining`.
  */
 import * as HashRing from "effect/HashRing"
 import * as PrimaryKey from "effect/PrimaryKey"

@@ -1,7 +1,7 @@
 /**
  * The RPCs between the rate limiters of the nodes.
  *
- * One node owns each key, and keeps its "count", the state of the limit. A "check" is one request to consume tokens.
+ * `../../README.md` defines the terms _owner_, _count_, _check_ and _role_.
  *
  * ```text
  * call       the caller sends     the receiver

@@ -1,9 +1,8 @@
 /**
  * Tracks the nodes that have a rate limiter: their roles, and whether they answer calls.
  *
- * A node is first `Joining`, then the `Owner` of a share of the keys, and finally `Leaving`. It publishes its role in
- * `Presence`, and also states it in its calls. A peer that fails to answer a call counts as unreachable, and other
- * nodes take over its keys until it answers again.
+ * A node publishes its role (see `../../README.md`) in `Presence`, and also states it in its calls. A peer that fails
+ * to answer a call counts as unreachable, and other nodes take over its keys until it answers again.
  */
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Membership } from "@effect-gossip/core/Membership"

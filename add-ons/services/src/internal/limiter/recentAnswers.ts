@@ -1,7 +1,7 @@
 /**
- * Remembers the latest answers of this node to rate limit checks (requests to consume tokens). A caller that times out
- * sends its checks again through another node, so a check can arrive twice. It then gets the remembered answer, and
- * consumes tokens only once.
+ * Remembers the latest answers of this node to rate limit checks (see `../../README.md`). A caller that times out sends
+ * its checks again through another node, so a check can arrive twice. It then gets the remembered answer, and consumes
+ * tokens only once.
  */
 import type { Answer } from "./messages.ts"
 

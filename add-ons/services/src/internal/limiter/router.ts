@@ -1,5 +1,6 @@
 /**
- * Sends each rate limit check (a request to consume tokens) to the node that owns its key.
+ * Sends each rate limit check to the node that owns its key. `../../README.md` defines the terms _check_, _owner_ and
+ * _count_.
  *
  * ```text
  * caller              another peer            owner
@@ -13,9 +14,9 @@
  * for the owner. It then treats the next node on the hash ring as the owner, and gets the answer from there.
  *
  * If a check still has no answer at its deadline, the node that is waiting for the answer decides by itself. It uses
- * the last "count" (the state of the limit) that it has seen for the key.
+ * the last count that it has seen for the key.
  *
- * The checks that begin in the same iteration of the event loop travel in one batch, and share their timers.
+ * The checks that begin in the same iteration of the event loop travel together, and share their timers.
  */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"

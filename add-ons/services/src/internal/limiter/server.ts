@@ -1,8 +1,7 @@
 /**
  * Handles the RPCs from the rate limiters of other nodes. `messages.ts` describes the calls.
  *
- * One node owns the key of each limit, and keeps its "count", such as "40 of 100 tokens are used". A "check" is one
- * request to consume tokens. The "role" of a node says whether it is still joining, owns keys, or is leaving.
+ * `../../README.md` defines the terms _owner_, _count_, _check_ and _role_.
  */
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as Effect from "effect/Effect"
