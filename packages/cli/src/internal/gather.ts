@@ -173,7 +173,10 @@ export const gather = Effect.fnUntraced(function*(source: Source) {
       unresponsiveMembers.push(entry)
     }
   }
-  const unresponsive = Arr.dedupeWith([...withNames(unresponsiveTargets, reports), ...unresponsiveMembers], (a, b) => a.name === b.name)
+  const unresponsive = Arr.dedupeWith(
+    [...withNames(unresponsiveTargets, reports), ...unresponsiveMembers],
+    (a, b) => a.name === b.name
+  )
   return { answers, overview: Overview.compare(reports, unresponsive) }
 })
 

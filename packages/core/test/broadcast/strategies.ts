@@ -15,7 +15,9 @@ export const strategies: { readonly [name: string]: BroadcastSuite.Options } = {
 }
 
 export const variants: { readonly [name: string]: BroadcastSuite.Options } = {
-  "DirectMailWithRepair that only announces": { strategy: DirectMailWithRepair.layer({ fanOut: 0, extraAnnouncements: 0 }) },
+  "DirectMailWithRepair that only announces": {
+    strategy: DirectMailWithRepair.layer({ fanOut: 0, extraAnnouncements: 0 })
+  },
   "DirectMailWithRepair in groups": { strategy: DirectMailWithRepair.layer({ fanOut: 2 }) },
   PushThenPull: { strategy: PushThenPull.layer() },
   "PushThenPull that pulls always": { strategy: PushThenPull.layer({ pull: "always" }), talksWhenIdle: true },

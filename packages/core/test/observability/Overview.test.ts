@@ -43,8 +43,10 @@ const reportsOf = (changes: Record<string, Partial<Document>>, names = ["a", "b"
   }))
 }
 
-const diagnose = (changes: Record<string, Partial<Document>>, unresponsive: ReadonlyArray<Overview.Unresponsive> = []) =>
-  summarize(Overview.compare(reportsOf(changes), unresponsive))
+const diagnose = (
+  changes: Record<string, Partial<Document>>,
+  unresponsive: ReadonlyArray<Overview.Unresponsive> = []
+) => summarize(Overview.compare(reportsOf(changes), unresponsive))
 
 const alone = (name: string) => ({ members: [member(name)] })
 const withoutC = { members: [member("a"), member("b")] }

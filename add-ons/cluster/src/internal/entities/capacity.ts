@@ -2,8 +2,8 @@
  * Applies the option `maxResidentEntities` in place of Effect Cluster.
  *
  * Effect counts all entities together, and frees idle ones only every 5 s. So calls to many ids of one durable type
- * would keep all other entities from starting. Here, the limit applies only to the entities that are not durable. Each
- * of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable ones.
+ * would keep all other entities from starting. Here, the limit applies only to ordinary entities, which are not
+ * durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable ones.
  */
 import { Membership } from "@effect-gossip/core/Membership"
 import { Status } from "@effect-gossip/core/Status"
@@ -67,7 +67,7 @@ export const defaultEntityLimit: EntityLimit = {
   onReached: () => undefined
 }
 
-/** Counts the places that plain entities occupy on this runner. */
+/** Counts the places that ordinary entities occupy on this runner. */
 export class EntityCapacity
   extends Context.Service<EntityCapacity>()("@effect-gossip/cluster/internal/entities/capacity/EntityCapacity", {
     make: Effect.gen(function*() {
@@ -79,7 +79,7 @@ export class EntityCapacity
         { id, maxResidentEntities, status },
         { about: "non-durable entities", consequence: "no more of them can start" }
       )
-      const plainTypes = new Set<string>()
+      const ordinaryTypes = new Set<string>()
       /** The occupied places. The holders of a place are its running entity, and the calls on their way to it. */
       const places = new Map<string, { readonly address: EntityAddress; holders: number }>()
       const shouldRead = Latch.makeUnsafe()
@@ -102,9 +102,9 @@ export class EntityCapacity
       }
 
       return {
-        /** Marks a type as plain. Returns the effect that holds the place of an entity until its scope closes. */
+        /** Marks a type as not durable. Returns the effect that holds the place of an entity until its scope closes. */
         register: (type: string) => {
-          plainTypes.add(type)
+          ordinaryTypes.add(type)
           return Effect.flatMap(Effect.context<never>(), (context) => {
             const takePlace = Effect.sync(() => take(Context.getUnsafe(context, CurrentAddress)))
             return Effect.acquireRelease(takePlace, (giveBack) => giveBack)
@@ -113,7 +113,7 @@ export class EntityCapacity
 
         /** Refuses a call that needs a place, if none is free. The call holds the place until its entity has started. */
         admit: <E>(address: EntityAddress, send: Effect.Effect<void, E>): Effect.Effect<void, E | MailboxFull> => {
-          if (!plainTypes.has(address.entityType)) return send
+          if (!ordinaryTypes.has(address.entityType)) return send
           const takeOrRefuse = Effect.suspend(() => {
             if (places.size < limit || places.has(addressKey(address))) return Effect.succeed(take(address))
             onReached()

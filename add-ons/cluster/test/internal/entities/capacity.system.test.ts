@@ -68,7 +68,7 @@ describe.each([false, true])("with a message storage: %s", (persistMessages) => 
       })
     ))
 
-  it("plain entities stay bounded at each runner, and stop no durable one", () =>
+  it("ordinary entities stay bounded at each runner, and stop no durable one", () =>
     run(
       { nodes: 2, persistMessages },
       Effect.fnUntraced(function*(sim, counts) {

@@ -1,6 +1,6 @@
 /**
- * Prevents a starting node from taking leases while a rival (see `rivals.ts`) is active. With two stores, one lease
- * could have two holders.
+ * Prevents a starting node from taking leases while a rival, which uses another lease store, is active. With two
+ * stores, one lease could have two holders.
  *
  * Each node publishes a claim, which names its store and its state. In a check, a node asks others for their claims:
  *

@@ -1,8 +1,8 @@
 /**
  * Moves the counts of rate limits between nodes when the owners of their keys change.
  *
- * A new owner would otherwise start again at 0 used tokens. `../../README.md` defines the terms _count_, _owner_ and
- * _role_.
+ * Without this handoff, a new owner would start again at 0 used tokens. `../../README.md` defines the terms _count_,
+ * _owner_ and _role_.
  *
  * There is a single rule: a node sends each of its counts to the current owner, unless that owner is known to have it.
  * This covers a join, a stop, a crash and the end of a partition. For example, a join consists of these RPCs:

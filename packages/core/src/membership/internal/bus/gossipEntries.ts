@@ -16,7 +16,7 @@ import type { Bus } from "./bus.ts"
 import type { FailureReports } from "./failureReports.ts"
 import type { Handshakes } from "./handshake.ts"
 import { type IndirectStates, isNews } from "./indirectStates.ts"
-import { maxGossipEntries, type GossipEntry } from "./messages.ts"
+import { type GossipEntry, maxGossipEntries } from "./messages.ts"
 import type { Pinging } from "./pinging.ts"
 
 /** As in Redis, a message has gossip entries for a tenth of the members, but for at least 3 members. */
@@ -47,7 +47,8 @@ const sizeOf = ({ address, id }: { readonly id: string; readonly address: string
  * `last` is b, the order is c, d, a, b. So each gossip entry gets its turn, even if members join and leave.
  */
 const continueAfter = (gossip: ReadonlyArray<GossipEntry>, last: string): Array<GossipEntry> => {
-  const sorted = gossip.map((gossipEntry) => ({ key: keyOf(gossipEntry), gossipEntry })).sort((a, b) => a.key < b.key ? -1 : 1)
+  const sorted = gossip.map((gossipEntry) => ({ key: keyOf(gossipEntry), gossipEntry }))
+    .sort((a, b) => a.key < b.key ? -1 : 1)
   const rotated = [...sorted.filter(({ key }) => key > last), ...sorted.filter(({ key }) => key <= last)]
   return rotated.map(({ gossipEntry }) => gossipEntry)
 }

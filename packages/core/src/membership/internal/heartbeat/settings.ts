@@ -1,7 +1,7 @@
 import { ceilLog } from "../../../internal/numbers/math.ts"
 import { suspicionTimeout } from "../detection/suspicionTimeout.ts"
-import type { Settings } from "../settings.ts"
 import { spreadTime } from "../dissemination/updateGossip.ts"
+import type { Settings } from "../settings.ts"
 import { silenceAt } from "./arrivalWindow.ts"
 
 /** The options of `Heartbeat`, with times in milliseconds. */

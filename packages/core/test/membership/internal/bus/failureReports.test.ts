@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { addressOf, BusNode, cluster, nodeTimeout, peer, run, gossipEntry } from "./harness.ts"
+import { addressOf, BusNode, cluster, gossipEntry, nodeTimeout, peer, run } from "./harness.ts"
 
 /** Makes a node with four other members. The node suspects n1, which does not answer. */
 const suspecting = (options: ConstructorParameters<typeof BusNode>[0] = {}) => {

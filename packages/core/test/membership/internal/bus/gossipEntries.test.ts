@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Arbitraries from "../../../support/arbitraries.ts"
 import { encodeMessage } from "../../../support/wire.ts"
-import { addressOf, BusNode, nodeTimeout, peer, gossipEntry, settled, startedAt, wallClock } from "./harness.ts"
+import { addressOf, BusNode, gossipEntry, nodeTimeout, peer, settled, startedAt, wallClock } from "./harness.ts"
 
 const all = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 

@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import type { MemberUpdate } from "../../../../src/membership/internal/messages.ts"
 import { encodeMessage } from "../../../support/wire.ts"
 import type { Of } from "../testNode.ts"
-import { addressOf, BusNode, cluster, nodeTimeout, peer, run, gossipEntry, settled, wallClock } from "./harness.ts"
+import { addressOf, BusNode, cluster, gossipEntry, nodeTimeout, peer, run, settled, wallClock } from "./harness.ts"
 
 const meet = (node: BusNode, index: number) =>
   node.ask({ _tag: "Meet", self: peer(index).alive }, addressOf(index)) as Of<"BusPong"> | undefined

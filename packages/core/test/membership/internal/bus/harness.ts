@@ -48,7 +48,10 @@ export class BusNode extends TestNode<BusMachine> {
   }
 
   /** Answers the last ping that the node has sent to a member. */
-  ponged(index: number, options: { readonly uptime?: number; readonly gossip?: ReadonlyArray<GossipEntry> } = {}): void {
+  ponged(
+    index: number,
+    options: { readonly uptime?: number; readonly gossip?: ReadonlyArray<GossipEntry> } = {}
+  ): void {
     const { uptime = 1, gossip = [] } = options
     const { message } = this.sent.findLast(({ message, to }) =>
       message._tag === "BusPing" && to === addressOf(index)

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { addressOf, BusNode, nodeTimeout, peer, gossipEntry } from "./harness.ts"
+import { addressOf, BusNode, gossipEntry, nodeTimeout, peer } from "./harness.ts"
 
 const all = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { type Action, outcomeOf, type Evidence } from "../../../../src/membership/internal/swim/probeOutcome.ts"
+import { type Action, type Evidence, outcomeOf } from "../../../../src/membership/internal/swim/probeOutcome.ts"
 
 /** A periodic probe that the target has not answered, although all three relays have sent a nack. */
 const failed: Evidence = {
