@@ -1,7 +1,6 @@
 /**
- * Decides what a node does with a _rumor_, a payload with an id, that has arrived from a peer. It does not matter
- * whether the rumor has come in a datagram or over a connection. `machine.ts` collects the facts, and carries the
- * decision out:
+ * Decides what a node does with a rumor that has arrived from a peer. It does not matter whether the rumor has come in
+ * a datagram or over a connection. `machine.ts` collects the facts, and carries the decision out:
  *
  * | outcome           | the node                                                                                      |
  * | ----------------- | --------------------------------------------------------------------------------------------- |
@@ -15,8 +14,8 @@
  *
  * Each outcome but `WrongHash` ends this node's request for the rumor, if there is one.
  *
- * A payload that is too large and arrives in pieces never gets here, because `pull/bulkPull.ts` refuses its first
- * piece. So the node does not remember the id of such a rumor.
+ * A payload that is too large and arrives in chunks never gets here, because `pull/bulkPull.ts` refuses its first
+ * chunk. So the node does not remember the id of such a rumor.
  *
  * To _accept_ a rumor, the node first stores it for its peers, which can evict the oldest rumors. If the rumor is a
  * batch of a `Topic`, the upper layer then gets it, and decides itself who needs it. After the step, a subscriber of
