@@ -1,6 +1,6 @@
 /**
  * Draws the actions of the application: a symbol on the line of a lane, and a label in one of the rows below it. All
- * lengths are in pixels. `draw.ts` explains the picture.
+ * lengths are in pixels. `../../README.md` defines lane and mark.
  */
 import type { Layout } from "./layout.ts"
 import type { Model } from "./model.ts"

@@ -1,4 +1,4 @@
-/** Draws the line, the status strip and the name of each lane. All lengths are in pixels. `draw.ts` explains the picture. */
+/** Draws the line, the status strip and the name of each lane. All lengths are in pixels. `../../README.md` defines lane and mark. */
 import { type Layout, nameFontSizes } from "./layout.ts"
 import type { Colour } from "./palette.ts"
 import { addLabel, cut, rect, type Shape } from "./shapes.ts"

@@ -1,5 +1,5 @@
 /**
- * Draws the marks of a timeline. All lengths are in pixels. `draw.ts` explains the picture.
+ * Draws the marks of a timeline. All lengths are in pixels. `../../README.md` defines lane and mark.
  *
  * An event of a node's process, such as a crash, is on the line of its lane. An event in the node's view of the members,
  * such as a suspicion, is above that line. Marks that would overlap form a group, which has one label.

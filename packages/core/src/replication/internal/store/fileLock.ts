@@ -45,7 +45,7 @@ const held = new Set<string>()
 const selves = new WeakMap<FileSystem.FileSystem, Option.Option<Process>>()
 
 type LockState =
-  | { readonly _tag: "NotHeld" }
+  | { readonly _tag: "NotAcquired" }
   /** The disk was full when this process created the file, so the file is empty. */
   | { readonly _tag: "HeldWithoutContent" }
   | { readonly _tag: "Held"; readonly content: string }
@@ -77,7 +77,7 @@ export const make = Effect.fnUntraced(
     const self = selves.get(fs) ?? (yield* Effect.option(processOf(fs, "self")))
     selves.set(fs, self)
     const holder = Option.match(self, { onNone: () => [], onSome: ({ pid, start, system }) => [system, pid, start] })
-    let state: LockState = { _tag: "NotHeld" }
+    let state: LockState = { _tag: "NotAcquired" }
     let confirmedAt = -Infinity
     const recordConfirmation = Effect.map(Clock.currentTimeMillis, (now) => {
       confirmedAt = now
