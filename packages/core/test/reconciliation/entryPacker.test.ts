@@ -36,6 +36,13 @@ describe("a message", () => {
     assert.deepStrictEqual(add(new EntryPacker(0, maxBytes), [maxEntrySize(maxBytes) + 1]), ["TooLarge"])
   })
 
+  it("leaves the bytes free that another field has reserved", () => {
+    const packer = new EntryPacker(100, maxBytes)
+    packer.reserve(60)
+    assert.deepStrictEqual(add(packer, [40, 29]), ["Full", "Added"])
+    assert.strictEqual(packer.room, 10)
+  })
+
   it("takes no more entries than its receiver accepts", () => {
     const packer = new EntryPacker(maxBytes, maxBytes)
     const results = add(packer, Array(maxEntries + 1).fill(1))
