@@ -315,6 +315,21 @@ describe("payloads that exceed the size of a response", () => {
     }
   })
 
+  it("asks a peer again whose request has failed during the pause for another peer", () => {
+    const lab = wanting(a, b)
+    const answer = (response: Message | undefined) => lab.answer(lab.requests.shift()!, response)
+    fetched(lab)
+    answer(undefined)
+    lab.advance(500)
+    answer(undefined)
+    lab.advance(500)
+    assert.deepStrictEqual(open(lab), [[a, id]])
+    answer({ _tag: "PullResponse", rumors: [] })
+    lab.advance(500)
+    assert.deepStrictEqual(open(lab), [[b, id]])
+    finish(lab)
+  })
+
   it("a very large payload arrives correctly even if one peer sends wrong chunks", () => {
     const wrong = (message: PullResponse): Message => ({
       ...message,
