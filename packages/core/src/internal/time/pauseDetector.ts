@@ -2,8 +2,8 @@
  * Detects that this process was paused, for example by a debugger or by garbage collection.
  *
  * After a pause the node may run its timers before it has read the messages that arrived meanwhile. Without this
- * detector, the node would declare members dead although their answers are waiting in its mailbox. Slow handling of
- * messages does not count as a pause.
+ * detector, the node would declare members dead although their answers are waiting in its mailbox. A timer that is
+ * late because of many short steps does not count as a pause.
  */
 export class PauseDetector {
   readonly #tolerance: number
