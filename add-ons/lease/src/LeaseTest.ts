@@ -74,7 +74,7 @@ export const oneHolder: Invariant.Invariant<Lease.Lease> = Invariant.watching(
     return Effect.succeed(Effect.gen(function*() {
       const holders = new Map<string, string>()
       for (const name of simulation.running()) {
-        const holder = `process ${simulation.lifeOf(name)} of ${name}`
+        const holder = `process ${simulation.startCountOf(name)} of ${name}`
         const leases = yield* simulation.peek(name, Lease.Lease.use(({ held }) => held))
         for (const lease of leases) {
           const other = holders.get(lease.name)

@@ -48,7 +48,7 @@ const votesLast = eachNode<number>(
 const keysLast = eachNode<boolean>(
   "no process loses a key that was written before the faults",
   Effect.fnUntraced(function*(sim, name, seen) {
-    const process = `${name} in its life ${sim.lifeOf(name)}`
+    const process = `${name} after its start ${sim.startCountOf(name)}`
     const hasKey = [...(yield* entriesOf(sim, name))?.keys() ?? []].some((key) => key.endsWith("}0"))
     if (seen.get(process) && !hasKey) return yield* Effect.fail(`${process} has lost its first key`)
     seen.set(process, hasKey)

@@ -183,7 +183,7 @@ describe("the recorder of a timeline", () => {
 
   it("drops events other than messages only when no messages are left", () => {
     const recorder = Recorder.recorder({ capacity: 2 })
-    for (let life = 1; life <= 5; life++) recorder.record(started(0, life, life))
+    for (let startCount = 1; startCount <= 5; startCount++) recorder.record(started(0, startCount, startCount))
     assert.deepStrictEqual(recorder.timeline(run).events.map(({ at }) => at), [4, 5])
   })
 

@@ -51,9 +51,9 @@ export const check = Effect.fnUntraced(function*(sim: Troubles.Sim, troubles: Tr
     const start = sim.now()
     if (calmFor() > 0) totals.probes++
     const node = yield* Troubles.anyNode(sim)
-    const life = sim.lifeOf(node)
+    const startCount = sim.startCountOf(node)
     // the fibers of a dead process can take seconds to end
-    const isCallerGone = () => sim.lifeOf(node) !== life || !sim.running().includes(node)
+    const isCallerGone = () => sim.startCountOf(node) !== startCount || !sim.running().includes(node)
     open.set(call, { due: start, isOver: isCallerGone })
     const plan = Effect.flatMap(
       Troubles.clientOf(worker, id),

@@ -27,7 +27,7 @@ const pause = (least: number, most: number) => Effect.flatMap(Random.nextIntBetw
 export const actionsAt = Effect.fnUntraced(function*(sim: Sim, node: string) {
   const chat = yield* Chat
   const history = historyOf(sim)
-  const process = `${node}-${sim.lifeOf(node)}`
+  const process = `${node}-${sim.startCountOf(node)}`
   let count = 0
   const unique = (kind: string) => `${kind}-${++count}-of-${process}`
 

@@ -24,7 +24,7 @@ const shortLife = "10 seconds"
 const timesToLive = ["1 day", undefined, shortLife, undefined] as const
 
 /** The last acknowledged write of each key, and the process that made it. `value` is `undefined` if the key must go. */
-type Writes = Map<number, { readonly value: number | undefined; readonly node: string; readonly life: number }>
+type Writes = Map<number, { readonly value: number | undefined; readonly node: string; readonly startCount: number }>
 
 // passes the writes of the program to the invariants of the same run
 const written = new WeakMap<Sim["network"], Writes>()
@@ -49,7 +49,7 @@ const program = (sim: Sim) =>
         Notes.use((notes) => value === undefined ? notes.delete(key) : notes.set(key, value, { timeToLive }))
       ))
       const finalValue = timeToLive === shortLife ? undefined : value
-      if (Option.isSome(done)) writes.set(key, { value: finalValue, node, life: sim.lifeOf(node) })
+      if (Option.isSome(done)) writes.set(key, { value: finalValue, node, startCount: sim.startCountOf(node) })
     })
     for (let key = 0; key < 40; key++) {
       yield* sim.advance("1 second")
@@ -87,9 +87,11 @@ const acknowledged = Invariant.eventually<Notes>(
       const writes = written.get(sim.network) ?? new Map()
       for (const name of sim.running()) {
         const entries = yield* entriesOf(sim, name)
-        for (const [key, { life, node, value }] of writes) {
+        for (const [key, { startCount, node, value }] of writes) {
           // ignore a write if the process that acknowledged it is gone, because the write can be lost with the process
-          if (!sim.running().includes(node) || sim.lifeOf(node) !== life || entries.get(key) === value) continue
+          if (!sim.running().includes(node) || sim.startCountOf(node) !== startCount || entries.get(key) === value) {
+            continue
+          }
           return yield* Effect.fail(`${name} holds ${key}=${entries.get(key)}, and ${node} wrote ${value}`)
         }
       }

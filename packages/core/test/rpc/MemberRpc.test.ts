@@ -477,13 +477,13 @@ describe("calls during random faults", () => {
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
           first += 300
-          const open = new Map<number, { readonly caller: string; readonly life: number }>()
+          const open = new Map<number, { readonly caller: string; readonly startCount: number }>()
           const succeeded: Array<number> = []
           for (let id = first; id < first + 300; id++) {
             const caller = nodes[id % 4]!
             yield* sim.advance("100 millis")
             if (!sim.running().includes(caller)) continue
-            open.set(id, { caller, life: sim.lifeOf(caller) })
+            open.set(id, { caller, startCount: sim.startCountOf(caller) })
             yield* start(
               sim as Sim,
               caller,
@@ -496,7 +496,7 @@ describe("calls during random faults", () => {
           }
           yield* sim.heal
           yield* sim.advance("40 seconds")
-          const hanging = [...open].filter(([, { caller, life }]) => sim.lifeOf(caller) === life)
+          const hanging = [...open].filter(([, { caller, startCount }]) => sim.startCountOf(caller) === startCount)
           assert.deepStrictEqual(hanging, [])
           const started = log.started.filter((id) => id >= first)
           assert.strictEqual(new Set(started).size, started.length)

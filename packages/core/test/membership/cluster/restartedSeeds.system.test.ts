@@ -8,7 +8,7 @@ import { Effect } from "effect"
 const restart = Effect.fnUntraced(function*(sim: Simulation.Simulation, names: ReadonlyArray<string>) {
   for (const name of names) yield* sim.stop(name)
   yield* sim.advance("2 seconds")
-  for (const name of names) yield* sim.start(name, { id: `${name}-${sim.lifeOf(name)}` })
+  for (const name of names) yield* sim.start(name, { id: `${name}-${sim.startCountOf(name)}` })
 })
 
 const byName = (host: Simulation.Host) => ({ hosts: { "seed.local": host }, gossip: { seeds: ["seed.local"] } })

@@ -41,7 +41,7 @@ type Published = Map<string, Map<number, number | "unknown">>
 // lets the invariants read the entries that the test program has published in the same run
 const published = new WeakMap<Sim["network"], Published>()
 
-const processOf = (sim: Sim, name: string) => `${name} ${sim.lifeOf(name)}`
+const processOf = (sim: Sim, name: string) => `${name} ${sim.startCountOf(name)}`
 
 /** Sets, changes and deletes entries, on a different node each time. */
 const program = (sim: Sim) =>

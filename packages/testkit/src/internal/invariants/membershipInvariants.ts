@@ -77,14 +77,14 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
 /** A node never sees a member's incarnation decrease, as long as it remembers that member. */
 export const incarnations: Invariant = watching("incarnations never go back", (simulation) =>
   Effect.sync(() => {
-    const views = new Map<string, { readonly life: number; readonly seen: Map<string, Member> }>()
+    const views = new Map<string, { readonly startCount: number; readonly seen: Map<string, Member> }>()
     return Effect.gen(function*() {
       for (const name of simulation.running()) {
-        const life = simulation.lifeOf(name)
+        const startCount = simulation.startCountOf(name)
         let view = views.get(name)
         // a new process remembers nothing
-        if (view?.life !== life) {
-          view = { life, seen: new Map() }
+        if (view?.startCount !== startCount) {
+          view = { startCount, seen: new Map() }
           views.set(name, view)
         }
         const { seen } = view

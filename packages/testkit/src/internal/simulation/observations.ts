@@ -128,7 +128,7 @@ export const makeObservations = <R>(
     peek,
     isAgreed,
     count,
-    lifeOf: (name: string) => getNodeUnsafe(name).starts,
+    startCountOf: (name: string) => getNodeUnsafe(name).starts,
     metrics: () => Metric.snapshotUnsafe(metrics)
   }
 }

@@ -58,7 +58,7 @@ export class Lanes {
       this.#laneOfName.set(event.node, lane)
       this.#laneOfAddress.set(event.address, lane)
       if (event.id !== undefined && !this.#laneOfName.has(event.id)) this.#laneOfName.set(event.id, lane)
-      if (event.life === 1 && event.advertised !== undefined) this.#lanes[lane]!.address = event.advertised
+      if (event.startCount === 1 && event.advertised !== undefined) this.#lanes[lane]!.address = event.advertised
     }
     for (const node of timeline.nodes) {
       if (!started.has(node.name)) startProcess(this.#lanes[this.laneOf(node.name)!]!, 0)

@@ -193,7 +193,11 @@ const markOf = (
 ): { node: string; kind: string; label?: string; member?: string } | undefined => {
   switch (event._tag) {
     case "NodeStarted":
-      return { node: event.node, kind: "Started", ...(event.life !== 1 && { label: `process ${event.life}` }) }
+      return {
+        node: event.node,
+        kind: "Started",
+        ...(event.startCount !== 1 && { label: `process ${event.startCount}` })
+      }
     case "NodeStopped":
     case "NodeCrashed":
     case "NodePaused":

@@ -72,7 +72,7 @@ it("a crash hits the successor in a deploy with a surge", () => {
   Simulation.runSync({ nodes: 1, layer: slowStop("20 seconds") }, (sim) => Effect.gen(function*() {
     yield* sim.inject(Fault.crash("n0", { at: "15 seconds", for: "1 second" }))
     yield* sim.perform(Operation.rollingDeploy({ names: "new", surge: 1 }))
-    assert.strictEqual(sim.lifeOf("n0.1"), 2)
+    assert.strictEqual(sim.startCountOf("n0.1"), 2)
   }))
 })
 

@@ -260,7 +260,7 @@ describe("crashes", () => {
         assert.strictEqual(yield* statusOf(sim, "n0", "n1"), "Dead")
         yield* sim.advance("1 second")
         assert.deepStrictEqual(sim.running(), ["n0", "n1", "n2"])
-        assert.strictEqual(sim.lifeOf("n1"), 2)
+        assert.strictEqual(sim.startCountOf("n1"), 2)
         yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       }))
   })

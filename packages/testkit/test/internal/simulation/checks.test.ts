@@ -68,7 +68,7 @@ describe("the end of a run", () => {
   it("checks an invariant that must always hold after a slow restart", () => {
     const notBack = Invariant.always(
       "n1 does not return",
-      (sim) => sim.lifeOf("n1") > 1 && sim.running().includes("n1") ? Effect.fail("it is back") : Effect.void
+      (sim) => sim.startCountOf("n1") > 1 && sim.running().includes("n1") ? Effect.fail("it is back") : Effect.void
     )
     const layer = onRestart(Effect.sleep("5 seconds"))
     assert.include(outcomeOf({ layer, invariants: [notBack], faults: [restart] }), "it is back")

@@ -202,7 +202,7 @@ describe("nodes that are starting", () => {
         assert.strictEqual(sim.quietFor(), 0)
         yield* sim.advance("4500 millis")
         assert.deepStrictEqual(sim.running(), ["n0"])
-        assert.strictEqual(sim.lifeOf("n0"), 2)
+        assert.strictEqual(sim.startCountOf("n0"), 2)
       }))
   })
 
@@ -229,7 +229,7 @@ describe("a search", () => {
         Effect.gen(function*() {
           const crashed = sim.running().length < 2
           yield* sim.advance("2 seconds")
-          if (crashed || sim.lifeOf("n0") + sim.lifeOf("n1") > 2 || sim.running().length < 2) {
+          if (crashed || sim.startCountOf("n0") + sim.startCountOf("n1") > 2 || sim.running().length < 2) {
             return yield* sim.until(Effect.succeed(false), { atMost: "1 second" })
           }
           return yield* sim.crash("nobody")

@@ -29,11 +29,11 @@ it.effect("`atMost` limits a run under the `TestClock`", () =>
     assert.include(String(yield* Effect.exit(runFor(1500))), "has not finished after 1 s")
   }))
 
-it("`count` and `lifeOf` refuse an unknown node", () =>
+it("`count` and `startCountOf` refuse an unknown node", () =>
   Simulation.runSync({ nodes: 1 }, (sim) =>
     Effect.sync(() => {
       assert.throws(() => sim.count("node0", Metric.counter("orders")), /is named node0/)
-      assert.throws(() => sim.lifeOf("node0"), /is named node0/)
+      assert.throws(() => sim.startCountOf("node0"), /is named node0/)
     })))
 
 it("a search refuses an unknown kind of operation", () => {

@@ -41,10 +41,10 @@ export const datagram = (
   ]
 }
 
-export const started = (node: number, at: number, life = 1): SimulationEvent => ({
+export const started = (node: number, at: number, startCount = 1): SimulationEvent => ({
   _tag: "NodeStarted",
   at,
-  life,
+  startCount,
   node: nodes[node]!.name,
   address: address(node)
 })

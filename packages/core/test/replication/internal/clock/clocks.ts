@@ -30,7 +30,7 @@ export const read = (sim: Sim, key = "home") =>
 
 /** Starts a process with a new name. */
 export const launch = (sim: Sim, name: string) =>
-  Effect.suspend(() => sim.start(name, { id: `${name}-${sim.lifeOf(name)}` }))
+  Effect.suspend(() => sim.start(name, { id: `${name}-${sim.startCountOf(name)}` }))
 
 export const awaitReady = (sim: Sim, name: string) =>
   sim.until(sim.peek(name, Readiness.use(({ isReady }) => isReady)), { atMost: "3 minutes", every: 500 })
