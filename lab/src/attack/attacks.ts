@@ -2,10 +2,10 @@ import { dataAttacks } from "./dataAttacks.ts"
 import { membershipAttacks } from "./membershipAttacks.ts"
 import { networkAttacks } from "./networkAttacks.ts"
 import { run, type Trial } from "./scenario.ts"
-import { slowStreams } from "./slowStreams.ts"
+import { slowHandshakes } from "./slowHandshakes.ts"
 import { swappedSources } from "./swappedSources.ts"
 
-export const attacks = [...membershipAttacks, ...dataAttacks, ...networkAttacks, swappedSources, slowStreams]
+export const attacks = [...membershipAttacks, ...dataAttacks, ...networkAttacks, swappedSources, slowHandshakes]
 
 export const observe = (name: string, trial: Trial) => run(attacks.find((attack) => attack.name === name)!, trial)
 

@@ -125,7 +125,7 @@ const acceptedFrames = ({ frames, sim }: Cluster, receiver?: Receiver): Omit<Pla
 /** Returns the recorded datagrams and connections between the nodes. */
 const recording = ({ sim, wire }: Cluster): ReadonlyArray<Packet> => {
   const addresses = new Set(sim.nodes.map(({ address }) => address))
-  return [...wire.sent.filter(({ kind }) => kind === "Datagram"), ...wire.streams]
+  return [...wire.sent.filter(({ kind }) => kind === "Datagram"), ...wire.connections]
     .filter(({ from, to }) => addresses.has(from) && addresses.has(to))
 }
 

@@ -35,7 +35,7 @@ export class Tap {
   readonly layer = Layer.effect(Transport, Transport.useSync((inner) => this.#wrap(inner)))
 
   /** For each connection, all bytes that its opener has sent. */
-  get streams(): ReadonlyArray<Packet> {
+  get connections(): ReadonlyArray<Packet> {
     return this.#opened.filter(({ length }) => length > 0).map((packets) => {
       return { ...packets[0]!, kind: "Opaque", bytes: new Uint8Array(Buffer.concat(packets.map(bytesOf))) }
     })
@@ -56,11 +56,11 @@ export class Tap {
 
   #wrap(inner: Transport["Service"]): Transport["Service"] {
     const { address } = inner
-    const recorded = (stream?: Array<Packet>) =>
+    const recorded = (connection?: Array<Packet>) =>
       Interceptor.transport(inner, ({ bytes, kind, to }) => {
         const packet = { kind, from: address, to, bytes: new Uint8Array(bytes) }
         this.sent.push(packet)
-        stream?.push(packet)
+        connection?.push(packet)
         const key = keyOf(to, bytes)
         if (kind === "Datagram") this.#inTransit.set(key, (this.#inTransit.get(key) ?? 0) + 1)
         return bytes
@@ -69,9 +69,9 @@ export class Tap {
       ...recorded(),
       connect: (to) =>
         Effect.suspend(() => {
-          const stream: Array<Packet> = []
-          this.#opened.push(stream)
-          return recorded(stream).connect(to)
+          const connection: Array<Packet> = []
+          this.#opened.push(connection)
+          return recorded(connection).connect(to)
         }),
       listen: (receive, onRefusal) => {
         const receiver: DatagramReceiver = (from, bytes) => {

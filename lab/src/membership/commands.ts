@@ -134,7 +134,7 @@ const detection = Command.make(
                     node declares the member dead, and until all healthy nodes have
     falsePositives  "Died" events about running processes, at any node. All such events
                     about one incarnation of a member are one verdict
-    load            datagrams, their bytes, and exchanges over streams, in an idle cluster
+    load            datagrams, their bytes, and exchanges over TCP, in an idle cluster
     join            milliseconds until each node knows all others`),
   Command.withShortDescription("Measure how fast a protocol detects a crash, and how often it is wrong"),
   Command.withExamples([

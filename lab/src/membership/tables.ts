@@ -34,7 +34,7 @@ const traffic: ReadonlyArray<Column<{ readonly figures: Figures }>> = [
     unit: "bytes/s",
     figure: ({ figures }) => rate(figures.load.busiestBytesPerSecond)
   },
-  { name: "over streams", unit: "bytes/s", figure: ({ figures }) => rate(figures.load.exchangeBytesPerNodeSecond) },
+  { name: "over TCP", unit: "bytes/s", figure: ({ figures }) => rate(figures.load.exchangeBytesPerNodeSecond) },
   { name: "time until all have joined", unit: "s", figure: ({ figures }) => seconds(figures.join.millis.mean) }
 ]
 

@@ -152,8 +152,8 @@ const newReplica = Effect.gen(function*() {
   yield* Effect.sleep("5 seconds")
   const incoming = { node: "new", direction: "in" }
   const datagrams = yield* counted(Gossip.Metrics.datagramBytes, incoming)
-  const streams = yield* counted(Gossip.Metrics.connectionBytes, incoming)
-  return (datagrams + streams) / keys
+  const connections = yield* counted(Gossip.Metrics.connectionBytes, incoming)
+  return (datagrams + connections) / keys
 })
 
 const heap = Effect.gen(function*() {

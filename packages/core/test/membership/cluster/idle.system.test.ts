@@ -50,12 +50,12 @@ describe("an idle node", () => {
             const before = sim.network.totals()
             yield* sim.advance("200 seconds")
             const rate = (key: keyof Counters) => (sim.network.totals()[key] - before[key]) / 4 / 200
-            return { datagrams: rate("datagramBytesSent"), streams: rate("connectionBytesSent") }
+            return { datagrams: rate("datagramBytesSent"), connections: rate("connectionBytesSent") }
           })
       )
-    const { datagrams, streams } = idle(Swim.defaults.watchedNeighbors)
+    const { connections, datagrams } = idle(Swim.defaults.watchedNeighbors)
     // the periodic syncs use connections too
-    const keepAlives = streams - idle(0).streams
+    const keepAlives = connections - idle(0).connections
     assert.isAtMost(keepAlives, 1)
     assert.isAtMost(datagrams + keepAlives, 75)
   })

@@ -11,7 +11,7 @@ const options = { nodes: ["a0", "a1", "a2", "b0", "b1", "c0"], gossip, layer: La
 
 const players = Players.use(({ entries }) => Effect.map(entries, ({ length }) => length))
 
-/** Starts a node, and returns the bytes that other zones send to it over streams. */
+/** Starts a node, and returns the bytes that other zones send to it over connections. */
 const bytesToJoin = Effect.fnUntraced(function*(sim: Simulation.Simulation<Carts | Players>, name: string) {
   const nameAt = (address: string) => sim.nodes.find((node) => node.address === address)?.name
   let bytes = 0

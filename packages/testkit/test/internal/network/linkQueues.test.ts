@@ -33,7 +33,7 @@ describe("a link queue", () => {
     assert.strictEqual(queue.addDatagram(1000, 1, 1000, 0), 1001)
   })
 
-  it("sends stream data after all earlier data", () => {
+  it("sends connection data after all earlier data", () => {
     const queue = new LinkQueue()
     assert.strictEqual(queue.addTcpData(0, 5000, 1000), 5000)
     assert.strictEqual(queue.addTcpData(0, 1000, 1000), 6000)
@@ -41,7 +41,7 @@ describe("a link queue", () => {
     assert.strictEqual(queue.addTcpData(0, 0, 1000), 6500)
   })
 
-  it("a datagram waits behind all earlier datagrams, but behind no more stream data than half the queue capacity", () => {
+  it("a datagram waits behind all earlier datagrams, but behind no more connection data than half the queue capacity", () => {
     const queue = new LinkQueue()
     queue.addTcpData(0, 10_000, 1000)
     assert.strictEqual(queue.addDatagram(0, 100, 1000, 1000), 600)

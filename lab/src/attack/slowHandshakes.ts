@@ -10,8 +10,8 @@ const connections = 300
 /** The attack succeeds if the node cannot join within this number of milliseconds. */
 const joinMillis = 5000
 
-export const slowStreams: Attack = {
-  name: "slow-streams",
+export const slowHandshakes: Attack = {
+  name: "slow-handshakes",
   about: `keeps ${connections} unfinished handshakes of one host open at the seed, while a node joins`,
   failsIn: ["noKeys"],
   plan: Effect.fnUntraced(function*(cluster, attacker) {
