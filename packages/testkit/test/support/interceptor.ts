@@ -80,13 +80,13 @@ const encoder = new TextEncoder()
 
 const intercept = (connection: Connection, to: Address, rewrite: Rewrite): Connection => {
   const records = new Wire.RecordReader()
-  let isPlain: boolean | undefined
+  let isUnencrypted: boolean | undefined
 
   const rewriteChunk = (chunk: Uint8Array | string): Array<Uint8Array> => {
     const bytes = typeof chunk === "string" ? encoder.encode(chunk) : chunk
     if (bytes.length === 0) return []
-    isPlain ??= bytes[0] === Wire.RecordType.Handshake
-    if (!isPlain) return [rewrite({ kind: "Opaque", to, bytes })]
+    isUnencrypted ??= bytes[0] === Wire.RecordType.Handshake
+    if (!isUnencrypted) return [rewrite({ kind: "Opaque", to, bytes })]
     records.push(bytes)
     const output: Array<Uint8Array> = []
     for (let record = records.next(Infinity); typeof record === "object"; record = records.next(Infinity)) {
