@@ -1,7 +1,6 @@
 /**
- * Prints the results and errors of the commands, as text or as JSON. A "view" is a function that formats a value as
- * text. This module escapes all strings of a value before a view gets it, so text from a node cannot control the
- * terminal.
+ * Prints the results and errors of the commands, as text or as JSON. This module escapes all strings of a value before
+ * a view (see `../README.md`) gets it, so text from a node cannot control the terminal.
  */
 import * as CliOutput from "effect/cli/CliOutput"
 import * as Flag from "effect/cli/Flag"

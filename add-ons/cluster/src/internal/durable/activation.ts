@@ -1,5 +1,5 @@
 /**
- * A **durable activation** is a durable entity in the memory of a runner. It begins when the runner **claims** the
+ * A **durable activation** is a durable entity in the memory of a runner. It begins when the runner claims the
  * entity's row in the store, and thereby gets the fencing token that each write needs. It ends when the runner loses
  * that claim. In this folder, "activation" always has this meaning.
  *
@@ -11,7 +11,7 @@
  *                                   <-   applied, or refused because a newer claim exists
  * ```
  *
- * The handlers of the entity run one at a time. For this, a handler holds the entity's **mutex**.
+ * A mutex lets the handlers of the entity run one at a time. `README.md` defines the terms _claim_ and _receipt_.
  *
  * A change takes effect in memory immediately, so the next handler does not wait for the store. Instead, the result of
  * a call is held back until all earlier changes are stored. This wait is called the **gate**.
@@ -58,7 +58,7 @@ export interface Host<S, T, E> {
   uncommitted: number
 }
 
-/** Everything that one handler adds to a commit. A receipt is the stored reply of a call with an idempotency key. */
+/** Everything that one handler adds to a commit. */
 export interface Outcome<S> {
   readonly change?: Change<S> | undefined
   /** The record with which the entity recognizes a repeat of the call. Its reply is `null` if none is kept. */

@@ -1,5 +1,5 @@
 /**
- * Decides when this process renews its session, and how long it waits for the store to confirm a renewal.
+ * Decides when this process renews its lease session, and how long it waits for the store to confirm a renewal.
  * `storeSession.ts` writes the session. `../../README.md` defines the term _lease session_.
  */
 import * as Effect from "effect/Effect"

@@ -1,5 +1,5 @@
 /**
- * Finds the expired sessions in a lease store. `../../README.md` defines the term _lease session_.
+ * Finds the expired lease sessions in a lease store. `../../README.md` defines the term _lease session_.
  *
  * A session expires if its version stays the same for 1.1 times its lease duration, for example 3.3 s for leases of
  * 3 s. This process measures that time on its own monotonic clock, so it never compares the clocks of two machines.

@@ -1,5 +1,5 @@
 /**
- * Creates, renews and deletes the session of this process. `../../README.md` defines the term _lease session_.
+ * Creates, renews and deletes the lease session of this process. `../../README.md` defines the term _lease session_.
  */
 import { secretBytes, withinAtStop } from "@effect-gossip/core/AddOn"
 import { LocalNode } from "@effect-gossip/core/LocalNode"

@@ -3,7 +3,7 @@
  * to write a new table, because the holders of the lost table may still be working.
  *
  * The table is one record. It has a random id, the highest fencing token, the last run of each scheduled job, and the
- * leases of each session. `../../README.md` defines the term _lease session_.
+ * leases of each lease session. `../../README.md` defines the term _lease session_.
  *
  * A process notices a loss if the table is missing, has another id, has a lower token than before, or lacks a finished
  * run. It then adds the field `recovery` to the table. No process grants a lease until these three steps are over:

@@ -2,7 +2,7 @@
  * Returns the intervals and timeouts of `storeClient.ts` for a lease duration, in milliseconds.
  *
  * `../../README.md` defines the terms _lease session_, _lease table_ and _round_. After too many conflicts with the
- * writes of other processes, a process is **starving**: it sets the flag `isStarving` in its session, so that the
+ * writes of other processes, a process is **starving**: it sets the flag `isStarving` in its lease session, so that the
  * others pause and let it write.
  *
  * For example, with leases of 3 s, a process renews its session every 600 ms, and pauses at most 300 ms between rounds.

@@ -1,6 +1,6 @@
 /**
  * Decides what a node does about a _hole_, which is a range of missing batches of one publisher. For example, the
- * batches 6 and 8 have arrived. The hole is 7, and 8 waits in a buffer. As long as 7 does not arrive, a timer _ticks_,
+ * batches 6 and 8 have arrived. The hole is 7, and 8 waits in a buffer. As long as 7 does not arrive, a timer ticks,
  * and each tick finds the hole in one of three stages:
  *
  * | stage      | when                                             | the tick                                   |

@@ -1,5 +1,5 @@
 /**
- * Searches for the receipts of one entity. `../README.md` defines the terms _receipt_, _mutex_ and _store batch_.
+ * Searches for the receipts of one entity. `../README.md` defines the terms _receipt_ and _store batch_.
  *
  * A search starts before its call has the entity's mutex, so that the queries of all waiting calls can share one store
  * batch. The store's answer can therefore be outdated when the handler starts. So if the entity commits a receipt with

@@ -1,6 +1,6 @@
 /**
  * Serves the stored state and the events of an entity to its followers. `../README.md` defines the terms _follower_,
- * _cursor_ and _activation_. `feed.ts` is the followers' side.
+ * _cursor_, _page_ and _activation_. `feed.ts` is the followers' side.
  *
  * Events have the positions 1, 2, 3 and so on. A follower names a position with a cursor, such as `<epoch>-17`. The
  * epoch is a unique id of the entity's row, so a cursor never matches a row that was created later.
@@ -15,7 +15,7 @@ import type { Page } from "../../messages/protocol.ts"
 import type { DurableActivation } from "../activation.ts"
 import type { History } from "../state/row.ts"
 
-/** A **page** is one batch of events for a follower. It has at most this many events. */
+/** Maximum number of events in a page. */
 const maxEvents = 256
 
 /** A page takes no further event once it has this many characters. */

@@ -72,7 +72,7 @@ export const make = <S, T, E>(activation: DurableActivation<S, T, E>, editors: E
     setTimer: (payload, options = {}) =>
       Effect.suspend(() => {
         const { name } = options
-        // A timer without a time runs right after its commit, and is called an outbox timer.
+        // A timer without a time is an outbox timer (see `../README.md`).
         const hasNoTime = options.after === undefined && options.at === undefined
         const timer: StoredTimer = {
           id: store.newId(),
