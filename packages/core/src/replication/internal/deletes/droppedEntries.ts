@@ -60,10 +60,10 @@ export class DroppedEntries {
   }
 
   /** Removes and returns the entries that were dropped before a time, or have expired. */
-  expire(oldest: Time, now: number): ReadonlyArray<Dropped> {
+  expire(cutoff: Time, now: number): ReadonlyArray<Dropped> {
     const expired: Array<Dropped> = []
     for (const dropped of this.#entries.values()) {
-      if (!isAfter(oldest, dropped.at) && (dropped.entry.lifetime?.expiresAt ?? Infinity) > now) continue
+      if (!isAfter(cutoff, dropped.at) && (dropped.entry.lifetime?.expiresAt ?? Infinity) > now) continue
       this.remove(dropped.encodedKey)
       expired.push(dropped)
     }

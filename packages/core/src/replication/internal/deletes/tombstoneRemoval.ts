@@ -19,7 +19,7 @@ export interface Tombstone extends Time {
 export interface Sweep extends SweepTimes {
   readonly _tag: "Sweep"
   /** The cluster time minus `maxOfflineTime`. */
-  readonly oldest: Time
+  readonly offlineCutoff: Time
 }
 
 /** The reason why the node wants to remove a tombstone. */
@@ -52,5 +52,5 @@ export const mayRemove = (tombstone: Tombstone, isCovered: boolean, occasion: Oc
   if (lifetime !== undefined && mayLiveAtPeers(lifetime, millis, occasion)) return false
 
   // 5. An uncovered tombstone stays for the maximum offline time, because the vector would not recognize the deleted write.
-  return isCovered || isAfter(occasion.oldest, tombstone)
+  return isCovered || isAfter(occasion.offlineCutoff, tombstone)
 }

@@ -13,7 +13,7 @@ const sweep = (given?: Partial<Sweep>): Sweep => ({
   _tag: "Sweep",
   maxTombstoneAge: 60,
   cutoff: 1000,
-  oldest: atMillis(200),
+  offlineCutoff: atMillis(200),
   now: 100,
   openedAt: 50,
   aheadBy: 0,
