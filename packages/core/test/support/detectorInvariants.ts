@@ -162,8 +162,8 @@ export const timeToRefute = (time: Duration.Input): Invariant =>
  * No node lists a member that died or left more than `retention` ago. Include the protocol's clean-up interval in
  * `retention`.
  */
-export const forgetting = (retention: Duration.Input): Invariant =>
-  watching("dead members are forgotten", (simulation) => {
+export const reaping = (retention: Duration.Input): Invariant =>
+  watching("dead members are reaped", (simulation) => {
     const goneSince = new Map<string, number>()
     const key = (id: string, incarnation: number | undefined) => `${id} in incarnation ${incarnation}`
     return Effect.as(

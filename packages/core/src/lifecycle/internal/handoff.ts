@@ -60,8 +60,8 @@ export const handOffToStayingMember = Effect.fnUntraced(
     const latestStatus = new Map<string, HandoffStatus>()
     const ask = (peer: Peer) => Effect.map(handoff.statusOf(peer), (status) => ({ peer, status }))
     const endsSearch = ({ peer, status }: { readonly peer: Peer; readonly status: HandoffStatus }) =>
-      (status === "Staying" && !failed.has(peer.id)) || node.directory.isCutOff()
-    for (let delay = 25; !node.directory.isCutOff(); delay = Math.min(maxRetryDelay, 2 * delay)) {
+      (status === "Staying" && !failed.has(peer.id)) || node.directory.isTransportClosed()
+    for (let delay = 25; !node.directory.isTransportClosed(); delay = Math.min(maxRetryDelay, 2 * delay)) {
       const peers = yield* shuffled(node.members)
       // Ask more and more members, until one answers `Staying`. A member to which a transfer has already failed does
       // not end the search.
@@ -80,7 +80,7 @@ export const handOffToStayingMember = Effect.fnUntraced(
         const areAllUnable = notLeaving.every(([, status]) => status === "Unable")
         return areAllUnable ? "Unwanted" : "Unreachable"
       }
-      if (!node.directory.isCutOff()) yield* Effect.sleep(delay)
+      if (!node.directory.isTransportClosed()) yield* Effect.sleep(delay)
     }
     return "Unreachable"
   }

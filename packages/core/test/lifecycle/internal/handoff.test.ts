@@ -9,7 +9,7 @@ it.effect("a leaving node stops asking members when its transport has closed", (
   Effect.gen(function*() {
     let asked = 0
     const members = { size: 200, at: (index: number) => ({ id: nameOf(index), address: addressOf(index) }) }
-    const node = { members, directory: { isCutOff: () => asked > 0 } } as LocalNode["Service"]
+    const node = { members, directory: { isTransportClosed: () => asked > 0 } } as LocalNode["Service"]
     const handoff: Handoff = {
       name: "data",
       isEmpty: () => false,

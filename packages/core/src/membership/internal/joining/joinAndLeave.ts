@@ -2,7 +2,7 @@
 import type { Address } from "../../../Address.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { MemberUpdate } from "../messages.ts"
-import type { Forgetting } from "../table/forgetting.ts"
+import type { MemberRemoval } from "../table/memberRemoval.ts"
 import type { UpdateRules } from "../table/updateRules.ts"
 import type { Joining, OnJoined } from "./joining.ts"
 
@@ -19,7 +19,7 @@ export interface JoinAndLeaveSteps {
 export class JoinAndLeave {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
-  readonly #forgetting: Forgetting
+  readonly #removal: MemberRemoval
   readonly #joining: Joining
   readonly #steps: JoinAndLeaveSteps
   /** Callbacks that run when the node has left. */
@@ -28,13 +28,13 @@ export class JoinAndLeave {
   constructor(
     state: MembershipState,
     rules: UpdateRules,
-    forgetting: Forgetting,
+    removal: MemberRemoval,
     joining: Joining,
     steps: JoinAndLeaveSteps
   ) {
     this.#state = state
     this.#rules = rules
-    this.#forgetting = forgetting
+    this.#removal = removal
     this.#joining = joining
     this.#steps = steps
   }
@@ -46,7 +46,7 @@ export class JoinAndLeave {
     // differences.
     state.isRestoring = known !== undefined
     for (const update of known ?? []) this.#rules.receive(update, "sync")
-    this.#forgetting.startReaping()
+    this.#removal.startReaping()
     const { incarnation } = state.self.state
     if (state.phase === "left") this.#rules.refutation.announceLeave(incarnation)
     else this.#rules.refutation.announceAlive(incarnation)

@@ -14,7 +14,7 @@ it("queues at most 1 MiB of bulk frames for a peer, and still accepts control fr
       open: () => new Connection({ fork: Effect.runFork, schedule: constVoid, onBytes: constVoid }),
       list: () => [],
       accepted: () => [],
-      isCutOff: () => false,
+      isTransportClosed: () => false,
       isHeardSince: constTrue,
       disconnect: constVoid,
       close: constVoid,

@@ -107,7 +107,7 @@ describe("dead members and members that have left", () => {
     assert.sameMembers(other.updates.map(({ id }) => id), ["n5", "n9"])
   })
 
-  it("dead members are forgotten by all nodes, even if the nodes reap at different times and sync with each other", () => {
+  it("dead members are removed by all nodes, even if the nodes reap at different times and sync with each other", () => {
     const random = generator("tombstones")
     const settings = { ...idle, deadRetention: 60_000 }
     const nodes = Array.from({ length: 5 }, (_, i) => new SwimNode({ index: 10 + i, settings, now: 5000 + 300 * i }))

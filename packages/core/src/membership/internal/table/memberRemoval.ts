@@ -36,7 +36,7 @@ export type ForgetResult =
 
 type FormerMember = Pick<Member, "id" | "address">
 
-export class Forgetting {
+export class MemberRemoval {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
   readonly #handlers: Handlers
