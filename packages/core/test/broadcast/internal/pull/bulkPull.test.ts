@@ -330,6 +330,17 @@ describe("payloads that exceed the size of a response", () => {
     finish(lab)
   })
 
+  it("gives a payload up after the retention, even if its peers fail in turn without a gap", () => {
+    const lab = wanting(a, b, c)
+    fetched(lab)
+    for (let elapsed = 0; elapsed < 70_000; elapsed += 600) {
+      lab.advance(600)
+      for (const request of lab.requests.splice(0)) lab.answer(request, undefined)
+    }
+    lab.advance(2000)
+    assert.deepStrictEqual(open(lab), [])
+  })
+
   it("a very large payload arrives correctly even if one peer sends wrong chunks", () => {
     const wrong = (message: PullResponse): Message => ({
       ...message,
