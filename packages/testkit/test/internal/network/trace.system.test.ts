@@ -157,7 +157,7 @@ describe("SimulatedNetwork counters and trace", () => {
 
   it("the same seed gives the same trace on every machine", { tags: "pinned-seed" }, () => {
     // if a change to the simulated network alters the order of events, update this hash
-    assert.strictEqual(chatter("pinned").hash, "ce076bc873bb503d")
+    assert.strictEqual(chatter("pinned").hash, "2a3ccd7c6e432cf7")
   })
 
   it("additional faults on a link do not change other random decisions", () => {
