@@ -54,7 +54,7 @@ const maxDeparted = 64
 
 type SyncMessage = typeof SyncRequest.Type | typeof SyncResponse.Type
 
-/** The content of a `SyncRequest`, besides the hash of the whole table. */
+/** The content of a `SyncRequest`, in addition to the hash of the whole table. */
 type Content =
   /** The hashes of the buckets, so that the peer answers only with the buckets that differ. */
   | { readonly _tag: "Hashes" }

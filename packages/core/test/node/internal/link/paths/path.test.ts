@@ -24,7 +24,7 @@ class Fixture {
   now = 0
   usesObservedAddress = false
   isMember = true
-  /** What the path has told the search for never-reached peers. */
+  /** The reports of the path to the search for never-reached peers. */
   readonly missed: Array<"check" | "connection"> = []
   readonly logs: Array<string> = []
   diagnosis: Diagnosis | undefined
