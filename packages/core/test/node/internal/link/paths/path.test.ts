@@ -31,6 +31,7 @@ class Fixture {
   /** The probes that the path has sent. */
   readonly probes: Array<{ readonly nonce: number; readonly size: Size }> = []
   readonly lateAck = new Observation(this)
+  readonly recentWarning = new Observation(this)
   readonly path: Path
   readonly #listeners: Array<OnAck> = []
   readonly #timers = new Timers<() => void>()
@@ -53,7 +54,7 @@ class Fixture {
       maxDatagramSize: fullSize,
       isChannel,
       lateAck: this.lateAck,
-      recentWarning: new Observation(this),
+      recentWarning: this.recentWarning,
       nameOf: () => this.isMember ? "n1" : undefined,
       probes: {
         expect: (onAck) => this.#listeners.push(onAck) - 1,
@@ -141,6 +142,7 @@ const unreachable = inOrder(possibleLoss("Smallest"), lose)
 const tcpFallback = inOrder(unreachable, frameOnOwnConnection)
 const limitedAndIdle = inOrder(limited, lose, ack)
 const tcpFallbackAndIdle = inOrder(tcpFallback, lose)
+const reportedLimit = inOrder(limited, ackSmallProbes(minSmallAcks), lose)
 
 /** Acknowledges the last probe of a large size. In a thorough check, a small probe follows each large one. */
 const ackLarge: Event = (fixture) => fixture.ack(fixture.probes.findLast(({ size }) => size !== "Smallest"))
@@ -236,6 +238,24 @@ describe("the next check of a path", () => {
     ["tests that size only once", inOrder(possibleLoss(1200), ack, ack, smallest), ack, undefined],
     ["needs no large size if none may be lost", smallest, ack, undefined],
     ["skips a size that has recently arrived", inOrder(arrive(1200), possibleLoss(1200)), ack, undefined],
+    [
+      "skips it after a smaller one has arrived too",
+      inOrder(arrive(1200), arrive(300), possibleLoss(1200)),
+      ack,
+      undefined
+    ],
+    [
+      "skips it as long as it keeps arriving",
+      inOrder(arrive(1200), wait(validity - 1000), arrive(1200), wait(1000), possibleLoss(1200)),
+      ack,
+      undefined
+    ],
+    [
+      "skips a size that a check has just confirmed",
+      inOrder(possibleLoss(1200), ack, ack, possibleLoss(1200)),
+      ack,
+      undefined
+    ],
     ["tests a size above that one", inOrder(arrive(1200), possibleLoss(1201)), ack, 1201],
     ["tests a size that has arrived long ago", inOrder(arrive(1200), wait(validity), possibleLoss(1200)), ack, 1200],
     [
@@ -256,6 +276,12 @@ describe("the next check of a path", () => {
       ack,
       undefined
     ],
+    [
+      "tests the size within the limit if a size above it may be lost too",
+      inOrder(limitedAndIdle, wait(validity), possibleLoss(limit), possibleLoss(fullSize)),
+      ack,
+      limit
+    ],
     ["trusts the base MTU", possibleLoss(baseMtu), ack, undefined],
     ["does not begin while another one runs", smallest, smallest, undefined],
     ["nor does it during a search", searching, smallest, undefined],
@@ -275,6 +301,12 @@ describe("the next check of a path", () => {
     [
       "tries an unreachable path again after a pause",
       inOrder(unreachable, wait(checkPause.first)),
+      sendFrame,
+      "Smallest"
+    ],
+    [
+      "does not lengthen that pause because of the checks that have failed before",
+      inOrder(limitedAndIdle, unreachable, wait(checkPause.first)),
       sendFrame,
       "Smallest"
     ],
@@ -315,6 +347,38 @@ describe("the next check of a path", () => {
     ["does not pause once the peer is back", inOrder(failedTwice, message), smallest, "Smallest"],
     ["does not pause for a failed connection of an open path", connectionFails, smallest, "Smallest"]
   ])("%s", (_title, history, event, expected) => assert.strictEqual(after(history).checkAfter(event), expected))
+
+  it.each<[string, Event]>([
+    ["a message", message],
+    ["an ack", inOrder(smallest, ack)],
+    ["a frame over a connection", frameOnOwnConnection],
+    ["the switch to an observed address", switchToObserved]
+  ])("has the shortest pause again in the next outage, after %s", (_title, reachPeer) => {
+    const fixture = after(failedTwice, wait(connectionPause.last), reachPeer)
+    inOrder(unreachableAndFailed, wait(connectionPause.first))(fixture)
+    assert.strictEqual(fixture.checkAfter(smallest), "Smallest")
+  })
+
+  /** Returns the number of probes of the check that `start` begins, if none of them is acknowledged. */
+  const countProbes = (history: Event, start: Event): number => {
+    const fixture = after(history)
+    const before = fixture.probes.length
+    inOrder(start, wait(checkTime - 1))(fixture)
+    return fixture.probes.length - before
+  }
+
+  it.each<[string, Event, Event]>([
+    ["the node has warned of the TCP fallback", inOrder(tcpFallbackAndIdle, wait(checkPause.last)), sendFrame],
+    ["the node has warned of the limit", inOrder(reportedLimit, ack, wait(checkPause.last)), sendFrame],
+    ["its size is within the limit", limitedAndIdle, sendWithProbe(limit)],
+    ["it tests the smallest size of a path with a limit", limitedAndIdle, smallest],
+    ["the peer may have crashed", inOrder(unreachable, wait(checkPause.first)), sendFrame]
+  ])("sends no additional probes if %s", (_title, history, start) => {
+    const ordinary = countProbes(open, smallest)
+    const thorough = countProbes(unreachable, frameOnOwnConnection)
+    assert.isBelow(ordinary, thorough)
+    assert.strictEqual(countProbes(history, start), ordinary)
+  })
 
   it("comes at least once a minute, however long UDP has been blocked", () => {
     const fixture = after(tcpFallbackAndIdle)
@@ -380,9 +444,16 @@ describe("a path starts the search for another address of its peer", () => {
   ])("%s", (_title, events, expected) => assert.deepStrictEqual(after(...events).missed, expected))
 })
 
-describe("a path warns", () => {
-  const reportedLimit = inOrder(limited, ackSmallProbes(minSmallAcks), lose)
+describe("a path makes the node check all other paths", () => {
+  it.each<[string, ReadonlyArray<Event>, boolean]>([
+    ["after its warning", [tcpFallbackAndIdle], true],
+    ["not before its warning", [tcpFallback, frameOnOwnConnection], false],
+    ["not long after its warning", [tcpFallbackAndIdle, wait(validity)], false],
+    ["as long as frames use its TCP fallback", [tcpFallbackAndIdle, wait(validity), frameOnOwnConnection], true]
+  ])("%s", (_title, events, expected) => assert.strictEqual(after(...events).recentWarning.isValid, expected))
+})
 
+describe("a path warns", () => {
   it.each<[string, ReadonlyArray<Event>, RegExp]>([
     [
       "of a firewall after a thorough check",
