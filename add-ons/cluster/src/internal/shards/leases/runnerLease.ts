@@ -1,7 +1,7 @@
 /**
  * Acquires and keeps the lease on a machine id. A process is a runner while it holds such a lease.
  *
- * The runner also holds its label as a second lease, whose name contains its number of shards. An example is
+ * The runner also holds a second lease, its label. The name of this lease contains the runner's number of shards, as in
  * `shard-count:300:17`, for 300 shards and the machine id 17. Runners with different numbers of shards must not host
  * shards at the same time, and find each other by these labels (see `runnerAnnouncement.ts`, which defines labels and
  * conflicts).
