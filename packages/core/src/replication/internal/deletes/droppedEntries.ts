@@ -8,14 +8,13 @@ import type { CollectionLimits } from "../model.ts"
 
 export interface Dropped {
   readonly encodedKey: string
-  readonly key: Uint8Array
   /** The dropped entry, which always has a value. */
   readonly entry: VersionedValue
   /** The time at which the entry was dropped. */
   readonly at: Time
 }
 
-const sizeOf = ({ entry, key }: Dropped): number => key.length + entry.value!.length
+const sizeOf = ({ encodedKey, entry }: Dropped): number => encodedKey.length + entry.value!.length
 
 /**
  * The dropped entries of a collection, with the same limits as the collection. When a limit is reached, new entries

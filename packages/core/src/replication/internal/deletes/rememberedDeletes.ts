@@ -4,7 +4,6 @@
  * compare them. A durable collection stores them.
  */
 import { RecentMap } from "../../../internal/collections/recentMap.ts"
-import { fromBinaryString } from "../../../internal/encoding/bytes.ts"
 import { compareTimes } from "../../../internal/time/hybridLogicalClock.ts"
 import type { VersionedValue } from "../collection/encoding.ts"
 import type { Persistence } from "../store/persistence.ts"
@@ -28,7 +27,7 @@ const deleteOf = (encodedKey: string, { counter, millis }: Dot, replica: Replica
 
 export class RememberedDeletes {
   readonly #persistence: Persistence | undefined
-  readonly #deletes = new RecentMap<string, RememberedDelete>(maxRemembered, ({ encodedKey }) => this.#note(encodedKey))
+  readonly #deletes = new RecentMap<string, RememberedDelete>(maxRemembered, ({ encodedKey }) => this.#persistence?.note(encodedKey))
   /**
    * The deletes that were read from the store so far. To save memory, all deletes of one replica share one id object
    * from `#replicas`.
@@ -51,7 +50,7 @@ export class RememberedDeletes {
   /** Remembers that all writes to a key are deleted, up to and including `version`. */
   add(encodedKey: string, version: Dot): void {
     this.#deletes.set(encodedKey, deleteOf(encodedKey, version, version.replica))
-    this.#note(encodedKey)
+    this.#persistence?.note(encodedKey)
   }
 
   /** Adds a delete from the store. It takes effect in {@link RememberedDeletes.finishRestore}. */
@@ -68,9 +67,5 @@ export class RememberedDeletes {
   finishRestore(): void {
     for (const restored of this.#restored.splice(0).sort(compareTimes)) this.#deletes.set(restored.encodedKey, restored)
     this.#replicas.clear()
-  }
-
-  #note(encodedKey: string): void {
-    this.#persistence?.note(encodedKey, fromBinaryString(encodedKey))
   }
 }

@@ -29,7 +29,7 @@ const holding = <A>(record: A | undefined) => ({
 
 const containersOf = ({ dropped, held, remembered }: Given): Containers => ({
   entries: holding(held && stored(held)),
-  dropped: holding(dropped && { encodedKey: key, key: new Uint8Array(), entry: dropped, at: dropped }),
+  dropped: holding(dropped && { encodedKey: key, entry: dropped, at: dropped }),
   remembered: holding(remembered && { ...remembered, encodedKey: key })
 })
 
