@@ -1,4 +1,6 @@
 /** Recognizes common reasons why a store has failed. */
+import * as Effect from "effect/Effect"
+import { systemError } from "effect/PlatformError"
 import { causesOf } from "../../../internal/errors/describeCause.ts"
 
 const fullCodes: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "SQLITE_FULL"])
@@ -15,6 +17,10 @@ export const isMissing = (error: unknown): boolean => {
   for (const cause of causesOf(error)) if (cause["_tag"] === "NotFound") return true
   return false
 }
+
+/** Fails with the error that {@link isInUse} recognizes. */
+export const failInUse = (method: "open" | "commit", pathOrDescriptor: string, description: string) =>
+  Effect.fail(systemError({ _tag: "Busy", module: "ReplicaStore", method, pathOrDescriptor, description }))
 
 /** Returns whether an error means that another process uses the store. */
 export const isInUse = (error: unknown): boolean => {

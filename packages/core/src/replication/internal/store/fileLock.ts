@@ -14,11 +14,11 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import * as Option from "effect/Option"
-import { type PlatformError, systemError } from "effect/PlatformError"
+import type { PlatformError } from "effect/PlatformError"
 import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
-import { isFull } from "./failures.ts"
+import { failInUse, isFull } from "./failures.ts"
 import { type LockWatcher, staleAfter, touchInterval } from "./lockWatcher.ts"
 import { fileMode } from "./permissions.ts"
 
@@ -120,13 +120,7 @@ export const make = Effect.fnUntraced(
       }).pipe(Effect.ignore)
 
     const inUse = (pid: string | undefined) =>
-      Effect.fail(systemError({
-        _tag: "Busy",
-        module: "ReplicaStore",
-        method: "open",
-        pathOrDescriptor: path,
-        description: pid === undefined ? "another process holds the lock" : `process ${pid} holds the lock`
-      }))
+      failInUse("open", path, pid === undefined ? "another process holds the lock" : `process ${pid} holds the lock`)
 
     const take = Effect.gen(function*() {
       for (let attempt = 0; attempt < maxAttempts; attempt++) {
