@@ -1,6 +1,5 @@
 /** Bugs that are planted in the code, to test that the search in `search.ts` finds them. */
 import { Session } from "../../../src/replication/internal/antiEntropy/session.ts"
-import { never } from "../../../src/replication/internal/clock/timestamp.ts"
 import { CollectionState } from "../../../src/replication/internal/collection/collectionState.ts"
 import { StoredEntry } from "../../../src/replication/internal/collection/entries.ts"
 import { RememberedDeletes } from "../../../src/replication/internal/deletes/rememberedDeletes.ts"
@@ -16,6 +15,9 @@ export interface Bug {
   /** First seed of the search. To save time, this seed is slightly lower than the first seed that finds the bug. */
   readonly from?: number
 }
+
+/** A time after all writes. */
+const never = { millis: Infinity, counter: 0 }
 
 const returns = /again|is back|no agreement|shows/
 

@@ -6,8 +6,8 @@ export type { Time }
 /** A time before all writes. */
 export const zero: Time = { millis: 0, counter: 0 }
 
-/** A time after all writes. */
-export const never: Time = { millis: Infinity, counter: 0 }
+/** The size of an encoded time, in bytes. */
+export const timeSize = 8
 
 export const isAfter = (a: Time, b: Time): boolean =>
   a.millis === b.millis ? a.counter > b.counter : a.millis > b.millis
