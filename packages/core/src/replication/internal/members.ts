@@ -84,9 +84,9 @@ export class Members {
   }
 
   /** Records a change to a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
-  update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | undefined {
+  update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | "Other" {
     // keep a dead member for `maxOfflineTime`, even if the membership protocol has already removed it
-    if (status === "Reaped" || (status === "Dead" && this.#dead.has(id))) return undefined
+    if (status === "Reaped" || (status === "Dead" && this.#dead.has(id))) return "Other"
     this.changes++
     const wasDead = this.#dead.delete(id)
     if (status === "Alive") {
@@ -94,11 +94,11 @@ export class Members {
       const knownAt = former?.incarnation === incarnation ? former.knownAt : this.changes
       this.#live.set(id, { id, address, incarnation, deadSince: undefined, knownAt, heardAt: former?.heardAt ?? 0 })
       if (wasDead) return "Returned"
-      return former === undefined ? "New" : undefined
+      return former === undefined ? "New" : "Other"
     }
     this.#live.delete(id)
     if (status === "Dead") this.#dead.set(id, { id, address, incarnation, deadSince: now })
-    return undefined
+    return "Other"
   }
 
   /** Removes members that died before a time. */
