@@ -35,7 +35,6 @@ const maxListed = 128
 export class RangeComparison<Key> {
   readonly #index: ItemIndex<Key>
   readonly #found: Found
-  readonly #mode: () => Mode
   readonly #listsAllItems: boolean
   readonly #maxBytes: number
   /** The ranges that this node must still compare. The last element is compared next. */
@@ -57,10 +56,9 @@ export class RangeComparison<Key> {
   #window = maxAsked
 
   /** @param listsAllItems whether this node sends all of its items, and no hashes */
-  constructor(index: ItemIndex<Key>, found: Found, mode: () => Mode, listsAllItems: boolean, maxBytes: number) {
+  constructor(index: ItemIndex<Key>, found: Found, listsAllItems: boolean, maxBytes: number) {
     this.#index = index
     this.#found = found
-    this.#mode = mode
     this.#listsAllItems = listsAllItems
     this.#maxBytes = maxBytes
   }
@@ -72,7 +70,7 @@ export class RangeComparison<Key> {
    *
    * @param shares the number of requests among which the ranges with unsent entries are divided
    */
-  next(shares = 1): SessionRequest | "Done" {
+  next(mode: Mode, shares: number): SessionRequest | "Done" {
     const isRefetch = this.#unknown.length === 0
     const waiting = isRefetch ? this.#unsent : this.#unknown
     const most = isRefetch ? Math.min(this.#window, waiting.length / shares) : this.#window
@@ -92,7 +90,7 @@ export class RangeComparison<Key> {
     const request: SessionRequest = {
       _tag: "CompareRanges",
       ranges: packRanges(ranges),
-      ...packMode(isRefetch ? "pull" : this.#mode())
+      ...packMode(isRefetch ? "pull" : mode)
     }
     this.#open.set(request, { isRefetch, asked: ranges.length })
     return request
