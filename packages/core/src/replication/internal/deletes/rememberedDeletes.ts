@@ -27,7 +27,10 @@ const deleteOf = (encodedKey: string, { counter, millis }: Dot, replica: Replica
 
 export class RememberedDeletes {
   readonly #persistence: Persistence | undefined
-  readonly #deletes = new RecentMap<string, RememberedDelete>(maxRemembered, ({ encodedKey }) => this.#persistence?.note(encodedKey))
+  readonly #deletes = new RecentMap<string, RememberedDelete>(
+    maxRemembered,
+    ({ encodedKey }) => this.#persistence?.note(encodedKey)
+  )
   /**
    * The deletes that were read from the store so far. To save memory, all deletes of one replica share one id object
    * from `#replicas`.
