@@ -9,12 +9,62 @@
  * entry "reserves" the name until this node's own probe has failed. `nameConflicts.ts` sends these probes.
  */
 import type { Entry } from "./memberTable.ts"
+import { isGone, type MemberState } from "./memberUpdate.ts"
 
 /**
  * Two claims to the same name count as simultaneous if they are at most this many milliseconds apart, because nodes may
  * receive the two updates in different orders. Also, a member that returns within this time keeps its claim.
  */
-export const sameTime = 3000
+const sameTime = 3000
+
+/** The claim of one member to its name. */
+export class Claim {
+  /** An earlier claim has a lower number, and simultaneous claims have the same number. */
+  rank: number
+  /** The time since which the member has been live. Short absences do not count. */
+  aliveSince: number
+  /**
+   * Whether the member is gone, but still reserves its name against later claims. The reservation ends when the member
+   * fails a probe. Without it, an attacker could take over a name by forging the death or leave of its owner.
+   */
+  isReserved: boolean
+  #contestableUntil: number
+
+  constructor(rank: number, { status }: MemberState, now: number) {
+    this.rank = rank
+    this.aliveSince = now
+    this.isReserved = isGone(status)
+    this.#contestableUntil = isGone(status) ? -Infinity : now + sameTime
+  }
+
+  /** Returns whether another member's claim to the same name can still count as simultaneous with this claim. */
+  isContestable(now: number): boolean {
+    return now <= this.#contestableUntil
+  }
+
+  /** From now on, no other claim counts as simultaneous with this claim. */
+  endContest(): void {
+    this.#contestableUntil = -Infinity
+  }
+
+  endReservation(): void {
+    this.isReserved = false
+  }
+
+  /** The live member dies or leaves. It needs no reservation if it has already failed this node's own probes. */
+  onGone({ isLocallySuspected, isPinned }: Entry): void {
+    this.isReserved = !isLocallySuspected && !isPinned
+  }
+
+  /** The gone member is live again. It keeps its rank if its absence was short, or it has reserved its name. */
+  onReturn(goneAt: number, now: number, assignRank: () => number): void {
+    if (now - goneAt > sameTime) {
+      this.aliveSince = now
+      if (!this.isReserved) this.rank = assignRank()
+    }
+    this.endReservation()
+  }
+}
 
 /**
  * Returns the entry that users see for a name. Among live members, these rules apply in order:
@@ -32,7 +82,7 @@ export const chooseOwner = (named: ReadonlyArray<Entry>): Entry | undefined => {
     if (entry.member !== undefined && (owner === undefined || precedes(entry, owner))) owner = entry
   }
   if (owner === undefined || owner.isGone) return owner
-  for (const entry of named) if (entry.isReserved && entry.claim <= owner.claim) owner = entry
+  for (const entry of named) if (entry.claim.isReserved && entry.claim.rank <= owner.claim.rank) owner = entry
   return owner
 }
 
@@ -41,15 +91,15 @@ export const chooseOwner = (named: ReadonlyArray<Entry>): Entry | undefined => {
  * time. Their incarnations show this, because a first incarnation is the start time of its process.
  */
 export const findSimultaneous = (named: ReadonlyArray<Entry>, incarnation: number, now: number): Entry | undefined =>
-  named.find(({ contestableUntil, state }) =>
-    now <= contestableUntil && Math.abs(state.incarnation - incarnation) <= sameTime
+  named.find(({ claim, state }) =>
+    claim.isContestable(now) && Math.abs(state.incarnation - incarnation) <= sameTime
   )
 
 /** Orders entries by their claims, and then by incarnation. Gone members that have released their name come last. */
 export const byClaim = (a: Entry, b: Entry): number => {
-  const hasReleased = (entry: Entry) => entry.isGone && !entry.isReserved
+  const hasReleased = (entry: Entry) => entry.isGone && !entry.claim.isReserved
   if (hasReleased(a) !== hasReleased(b)) return hasReleased(a) ? 1 : -1
-  if (!hasReleased(a) && a.claim !== b.claim) return a.claim - b.claim
+  if (!hasReleased(a) && a.claim.rank !== b.claim.rank) return a.claim.rank - b.claim.rank
   return a.state.incarnation - b.state.incarnation
 }
 
@@ -58,7 +108,7 @@ export const byClaim = (a: Entry, b: Entry): number => {
  * entry that reserves the name is left out. Otherwise an attacker could end the reservation by sending many new claims.
  */
 export const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
-  const [first] = named.filter((entry) => entry.isReserved).sort((a, b) => a.claim - b.claim)
+  const [first] = named.filter((entry) => entry.claim.isReserved).sort((a, b) => a.claim.rank - b.claim.rank)
   return named.filter((entry) => entry !== first)
 }
 
@@ -67,8 +117,8 @@ const precedes = (a: Entry, b: Entry): boolean => {
   if (a.isGone !== b.isGone) return b.isGone
   if (!a.isGone) {
     if (a.isLocallySuspected !== b.isLocallySuspected) return b.isLocallySuspected
-    if (a.claim !== b.claim) return a.claim < b.claim
-    if (Math.abs(a.aliveSince - b.aliveSince) > sameTime) return a.aliveSince < b.aliveSince
+    if (a.claim.rank !== b.claim.rank) return a.claim.rank < b.claim.rank
+    if (Math.abs(a.claim.aliveSince - b.claim.aliveSince) > sameTime) return a.claim.aliveSince < b.claim.aliveSince
   }
   if (a.state.incarnation !== b.state.incarnation) {
     return a.isGone ? a.state.incarnation > b.state.incarnation : a.state.incarnation < b.state.incarnation
