@@ -3,10 +3,10 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import { type Ended, fail, type GossipError, type PermanentFailure } from "../../internal/errors/gossipError.ts"
 import type { DirectoryProtocol } from "../../node/directory.ts"
-import type { MembershipMachine } from "./baseMachine.ts"
+import type { BaseMachine } from "./baseMachine.ts"
 import type { Message } from "./protocol.ts"
 
-export class ProtocolHandle<M> {
+export class ProtocolHandle<M extends BaseMachine> {
   /** The current state machine. Undefined until the node starts. A restart replaces the state machine. */
   current: M | undefined
   readonly #failure = Deferred.makeUnsafe<Effect.Effect<never, GossipError<Ended>>>()
@@ -23,16 +23,15 @@ export class ProtocolHandle<M> {
    * @param failure fails when the node gives up, and when it is closed
    */
   observe(
-    protocol: DirectoryProtocol<Message, MembershipMachine>,
+    protocol: DirectoryProtocol<Message, M>,
     failure: Effect.Effect<never, GossipError<Ended>>
-  ): DirectoryProtocol<Message, MembershipMachine> {
+  ): DirectoryProtocol<Message, M> {
     Deferred.doneUnsafe(this.#failure, Effect.succeed(failure))
     return {
       ...protocol,
       make: (context, saved) => {
         const machine = protocol.make(context, saved)
-        // the cast is safe, because a protocol makes state machines of a single class
-        this.current = machine as unknown as M
+        this.current = machine
         return machine
       }
     }
