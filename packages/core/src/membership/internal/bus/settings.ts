@@ -1,11 +1,7 @@
-import type { Settings } from "../settings.ts"
+import type { Options } from "../../ClusterBus.ts"
 
 /** The options of `ClusterBus`, with times in milliseconds. */
-export interface BusSettings extends Settings {
-  readonly nodeTimeout: number
-  readonly votes: boolean
-  readonly minVoters: number
-}
+export type BusSettings = typeof Options.Type
 
 /**
  * Time between two checks of all members, in milliseconds: 100 as in Redis's `clusterCron`, or less if `nodeTimeout` is

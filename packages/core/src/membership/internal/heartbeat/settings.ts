@@ -1,14 +1,11 @@
 import { ceilLog } from "../../../internal/numbers/math.ts"
+import type { Options } from "../../Heartbeat.ts"
 import { suspicionTimeout } from "../detection/suspicionTimeout.ts"
 import { spreadTime } from "../dissemination/updateGossip.ts"
-import type { Settings } from "../settings.ts"
 import { silenceAt } from "./arrivalWindow.ts"
 
 /** The options of `Heartbeat`, with times in milliseconds. */
-export interface HeartbeatSettings extends Settings {
-  readonly gossipInterval: number
-  readonly phiThreshold: number
-}
+export type HeartbeatSettings = typeof Options.Type
 
 /**
  * Size of a digest in bytes: 12 bytes for the member's fingerprint and generation, and up to 4 for a usual heartbeat
