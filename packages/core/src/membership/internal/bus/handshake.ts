@@ -15,15 +15,13 @@
  * If the candidate does not answer within `nodeTimeout`, this node tells the reporters that it suspects the candidate.
  * They may need this suspicion to reach the majority that declares the candidate dead (FAIL).
  */
-import type { Address } from "../../../Address.ts"
+import type { Peer } from "../../../node/Protocol.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
 import type { Bus } from "./bus.ts"
 import type { BusPong, GossipEntry } from "./messages.ts"
 import { reportValidity, retriesPerTimeout } from "./settings.ts"
 
-interface Candidate {
-  readonly id: string
-  readonly address: Address
+interface Candidate extends Peer {
   readonly incarnation: number
   readonly nonce: number
   since: number
@@ -43,10 +41,10 @@ const maxReporters = 64
 
 export class Handshakes {
   readonly #bus: Bus
-  readonly #ping: (to: Pick<Candidate, "id" | "address">, nonce: number) => void
+  readonly #ping: (to: Peer, nonce: number) => void
   readonly #candidates = new Map<string, Candidate>()
 
-  constructor(bus: Bus, ping: (to: Pick<Candidate, "id" | "address">, nonce: number) => void) {
+  constructor(bus: Bus, ping: (to: Peer, nonce: number) => void) {
     this.#bus = bus
     this.#ping = ping
   }

@@ -5,6 +5,7 @@
  * The node keeps the addresses of the last dead members that it removed. One of these addresses is enough to find the
  * other part of a cluster after a partition that was longer than `deadRetention`.
  */
+import type { Peer } from "../../../node/Protocol.ts"
 import { eventsOf } from "../events/memberEvents.ts"
 import type { Handlers, MembershipState } from "../membershipState.ts"
 import type { MemberUpdate } from "../messages.ts"
@@ -34,13 +35,11 @@ export type ForgetResult =
   | { readonly _tag: "Live"; readonly address: Member["address"] }
   | { readonly _tag: "Unknown" }
 
-type FormerMember = Pick<Member, "id" | "address">
-
 export class MemberRemoval {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
   readonly #handlers: Handlers
-  #former: ReadonlyArray<FormerMember> = []
+  #former: ReadonlyArray<Peer> = []
   #isRepeating = false
 
   constructor(state: MembershipState, rules: UpdateRules, handlers: Handlers) {
@@ -139,7 +138,7 @@ export class MemberRemoval {
   // ---------------------------------------------------------------------------
 
   /** Drops the removed members that have returned. Returns the others, which this node still tries to reach. */
-  pruneFormerMembers(): ReadonlyArray<FormerMember> {
+  pruneFormerMembers(): ReadonlyArray<Peer> {
     const { table } = this.#state
     if (this.#former.length > 0) {
       this.#former = this.#former.filter((member) =>
@@ -150,7 +149,7 @@ export class MemberRemoval {
   }
 
   /** Adds members to those that this node tries to reach. */
-  addFormerMembers(members: ReadonlyArray<FormerMember>): void {
+  addFormerMembers(members: ReadonlyArray<Peer>): void {
     this.#former = [...this.pruneFormerMembers(), ...members].slice(-maxFormer)
   }
 }

@@ -5,16 +5,11 @@
  * observer's clock, which may be wrong itself. If there are two medians, the one closer to the observer's clock counts.
  */
 import type * as Status from "../../../node/Status.ts"
+import type { Report } from "../../Overview.ts"
 import { list } from "./nodes.ts"
 
 /** A clock is wrong if it certainly differs from the median by more than this many milliseconds. */
 const tolerance = 5000
-
-interface Report {
-  readonly document: Status.Document
-  readonly askedAt: number
-  readonly receivedAt: number
-}
 
 const describe = (offset: number): string => {
   const seconds = Math.round(Math.abs(offset) / 1000)
