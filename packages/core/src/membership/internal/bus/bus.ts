@@ -26,8 +26,8 @@ export class Bus {
 
   /** Sends a member's state to a node that may not know it yet: a death, a leave, or a newer incarnation. */
   sendState(entry: Entry, to: Address): void {
-    const { context, now, settings } = this.state
-    const [update] = updatesOf(entry, context.id, now, settings.deadRetention)
+    const { context } = this.state
+    const [update] = updatesOf(entry, this.state)
     if (update?._tag === "Dead") context.send(to, { _tag: "Fail", update })
     else if (update?._tag === "Alive" || update?._tag === "Left") context.send(to, update)
   }

@@ -80,7 +80,7 @@ export class MemberRemoval {
   }
 
   #repeat(): void {
-    const { context, now, phase, settings, table } = this.#state
+    const { context, now, phase, table } = this.#state
     const removed = [...table.gone].filter(({ changedAt, state }) => state.forgotten && now - changedAt < repeatFor)
     if (removed.length === 0 || phase !== "running") return
     this.startRepeating()
@@ -88,7 +88,7 @@ export class MemberRemoval {
     if (peer === undefined) return
     const start = this.#state.draw(removed.length)
     for (const entry of [...removed.slice(start), ...removed.slice(0, start)].slice(0, maxRepeated)) {
-      for (const update of updatesOf(entry, context.id, now, settings.deadRetention)) {
+      for (const update of updatesOf(entry, this.#state)) {
         context.send(peer.state.address, update)
       }
     }

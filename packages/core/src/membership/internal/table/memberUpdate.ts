@@ -13,6 +13,7 @@
  */
 import * as Bytes from "effect/Bytes"
 import type { Address } from "../../../Address.ts"
+import type { MembershipState } from "../membershipState.ts"
 import type { MemberUpdate } from "../messages.ts"
 import type { Status } from "./member.ts"
 import type { Entry } from "./memberTable.ts"
@@ -147,12 +148,11 @@ export const withAge = (update: MemberUpdate, millis: number): MemberUpdate => {
 /**
  * Returns the updates that describe the state of a member to another node. Returns none for a member that this node
  * will soon remove from its table.
- *
- * @param from the name of the sender
  */
-export const updatesOf = (entry: Entry, from: string, now: number, deadRetention: number): Array<MemberUpdate> => {
+export const updatesOf = (entry: Entry, { context, now, settings }: MembershipState): Array<MemberUpdate> => {
   const { address, id, incarnation, profile, status } = entry.state
   const age = now - entry.changedAt
+  if (entry.isGone && age >= settings.deadRetention) return []
   const updates: Array<MemberUpdate> = []
   if (profile !== undefined && !entry.isGone) {
     updates.push(aliveOf({ id, address }, profile))
@@ -161,18 +161,16 @@ export const updatesOf = (entry: Entry, from: string, now: number, deadRetention
     case "Suspect": {
       // Put the node that started the suspicion into `from`. With the sender's name there, the receiver would count the
       // message as an independent confirmation of the suspicion.
-      updates.push({ _tag: "Suspect", id, address, incarnation, from: entry.suspectedBy ?? from })
+      updates.push({ _tag: "Suspect", id, address, incarnation, from: entry.suspectedBy ?? context.id })
       break
     }
     case "Dead": {
-      if (age >= deadRetention) break
       const vote = votes(entry.state) ? undefined : { votes: false }
-      updates.push(withAge({ _tag: "Dead", id, address, incarnation, from, ...vote }, age))
+      updates.push(withAge({ _tag: "Dead", id, address, incarnation, from: context.id, ...vote }, age))
       break
     }
     case "Left": {
       const forgotten = entry.state.forgotten ? { forgotten: true } : undefined
-      if (age >= deadRetention) break
       updates.push(withAge({ _tag: "Left", id, address, incarnation, ...forgotten }, age))
       break
     }
