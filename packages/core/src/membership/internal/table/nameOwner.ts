@@ -56,12 +56,15 @@ export class Claim {
     this.isReserved = !isLocallySuspected && !isPinned
   }
 
-  /** The gone member is live again. It keeps its rank if its absence was short, or it has reserved its name. */
-  onReturn(goneAt: number, now: number, assignRank: () => number): void {
-    if (now - goneAt > sameTime) {
-      this.aliveSince = now
-      if (!this.isReserved) this.rank = assignRank()
-    }
+  /** A member that returns keeps its rank if its absence was short, or it has reserved its name. */
+  keepsRankAfter(absence: number): boolean {
+    return absence <= sameTime || this.isReserved
+  }
+
+  /** The gone member is live again, after `absence` milliseconds. */
+  onReturn(rank: number, absence: number, now: number): void {
+    this.rank = rank
+    if (absence > sameTime) this.aliveSince = now
     this.endReservation()
   }
 }
