@@ -94,9 +94,7 @@ export const chooseOwner = (named: ReadonlyArray<Entry>): Entry | undefined => {
  * time. Their incarnations show this, because a first incarnation is the start time of its process.
  */
 export const findSimultaneous = (named: ReadonlyArray<Entry>, incarnation: number, now: number): Entry | undefined =>
-  named.find(({ claim, state }) =>
-    claim.isContestable(now) && Math.abs(state.incarnation - incarnation) <= sameTime
-  )
+  named.find(({ claim, state }) => claim.isContestable(now) && Math.abs(state.incarnation - incarnation) <= sameTime)
 
 /** Orders entries by their claims, and then by incarnation. Gone members that have released their name come last. */
 export const byClaim = (a: Entry, b: Entry): number => {
