@@ -26,8 +26,11 @@ const toId = (key: string): number => wordAt(key, 0) * twoTo32 + wordAt(key, 2)
 
 /** Like `Map`, for keys that are integers from 0 to 2^53. */
 export class IdMap<V> {
-  // This is not a `#` field, so that a deep comparison of two maps can see their entries.
-  private readonly map: Map<string, V>
+  /**
+   * Only this class uses the field. It must not be a `#` field, because a deep comparison would then miss the entries.
+   * For example, `Equal.equals` would call two states of a CRDT equal although they have seen different writes.
+   */
+  readonly map: Map<string, V>
 
   /** @param map stores the entries. Pass a `RecentMap` to limit their number */
   constructor(map = new Map<string, V>()) {
