@@ -21,7 +21,7 @@ import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
 import { ln } from "../../../internal/numbers/math.ts"
 import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
-import { packIds, unpackIds } from "../messages.ts"
+import { idsOf, packIds } from "../messages.ts"
 import { lazyPushes } from "../pull/lazyPush.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
@@ -152,7 +152,7 @@ class PushThenPull implements StrategyInstance {
       this.#pulls.reset()
     }
     if (!this.#pulls.take(from)) return this.#host.drop("TooManyPulls")
-    const have = new IdSet(message.have === undefined ? [] : unpackIds(message.have))
+    const have = new IdSet(idsOf(message.have))
     const isListComplete = have.size < maxHave
     const since = isListComplete ? -Infinity : this.#earliest(have)
     let room = maxPulled

@@ -24,7 +24,7 @@ import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
 import { RecentMap } from "../../../internal/collections/recentMap.ts"
 import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
-import { packIds, unpackIds } from "../messages.ts"
+import { idsOf, packIds } from "../messages.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
 
@@ -157,11 +157,11 @@ class RumorMongering implements StrategyInstance {
   }
 
   #onFeedback({ fresh, known, refused }: Of<"Feedback">, from: Address): void {
-    for (const id of unpack(fresh)) {
+    for (const id of idsOf(fresh)) {
       const hot = this.#hot.get(id)
       if (hot !== undefined) hot.wasNew = true
     }
-    for (const id of unpack(known)) {
+    for (const id of idsOf(known)) {
       const hot = this.#hot.get(id)
       if (hot !== undefined) hot.wasKnown = true
     }
@@ -181,7 +181,7 @@ class RumorMongering implements StrategyInstance {
       }
       return
     }
-    const known = new IdSet(unpack(have))
+    const known = new IdSet(idsOf(have))
     for (const hot of this.#nextRumors()) if (!known.has(hot.rumor.id)) this.#push(from, hot)
   }
 
@@ -189,7 +189,7 @@ class RumorMongering implements StrategyInstance {
     const strategy = kinds.rumorMongering
     if (!this.#tryAccept(from)) return this.#host.send(from, { _tag: "Feedback", strategy, refused: ids })
     if (this.#pulls) {
-      const offered = new IdSet(unpack(ids))
+      const offered = new IdSet(idsOf(ids))
       for (const hot of this.#nextRumors()) if (!offered.has(hot.rumor.id)) this.#push(from, hot)
     }
     this.#host.send(from, { _tag: "Pull", strategy })
@@ -295,7 +295,3 @@ class RumorMongering implements StrategyInstance {
     return rumors
   }
 }
-
-const none: ReadonlyArray<never> = []
-
-const unpack = (ids: Uint8Array | undefined): ReadonlyArray<number> => ids === undefined ? none : unpackIds(ids) ?? none
