@@ -56,7 +56,7 @@ const stages: ReadonlyArray<readonly [Class, string]> = [
   [Publisher, "maxBatchSize"],
   [BroadcastMachine, "createBatch"],
   [Logs, "append"],
-  [Publisher, "spread"],
+  [BroadcastMachine, "spread"],
   [RumorStore, "add"],
   [SeenRumors, "add"],
   [Receiver, "onBatch"],
@@ -168,7 +168,7 @@ describe("on a topic without order", () => {
   }
 
   it.each([
-    ["before the publisher spreads a batch", Publisher, "spread", 1],
+    ["before the publisher spreads a batch", BroadcastMachine, "spread", 1],
     ["before the publisher stores a batch", RumorStore, "add", 1],
     ["before a member stores a batch", RumorStore, "add", 2],
     ["after a member has stored a batch", Receiver, "onBatch", 2],
