@@ -169,6 +169,19 @@ describe("a node that gets announcements", () => {
     assert.strictEqual(lab.machine.pendingRequests, 1)
   })
 
+  it("gets a rumor by anti-entropy if other peers had taken all the room at the time of its announcement", () => {
+    const cluster = new Cluster(2, { maxPendingRequests: 4 })
+    const lab = cluster.labs[0]!
+    for (const [id, from] of [b, c, d, e].entries()) lab.receive(announce(id), from)
+    const id = cluster.publish(1, new Uint8Array(100_000))
+    cluster.advance(1000)
+    assert.isAbove(lab.dropped("RequestsFull"), 0)
+    assert.strictEqual(cluster.reached(id), 1)
+    // the other requests end after 3750 ms, and a comparison follows within 1 s
+    cluster.advance(4000)
+    assert.strictEqual(cluster.reached(id), 2)
+  })
+
   it("sets timers only while requests are open", () => {
     const lab = new Lab()
     assert.strictEqual(lab.timers.size, 0)
