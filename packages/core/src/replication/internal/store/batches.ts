@@ -58,6 +58,8 @@ export const decode = (bytes: Uint8Array): StoredBatch => {
   // copy the bytes, because a view would keep the complete file in memory
   const read = () => reader.bytes().slice()
   const kind = reader.byte()
+  const isKnownKind = kind <= kinds.inconsistentMeta
+  if (!isKnownKind) throw new Malformed(`a kind from 0 to ${kinds.inconsistentMeta}`)
   const meta = kind === kinds.withoutMeta ? undefined : read()
   const puts: Array<readonly [Uint8Array, Uint8Array]> = []
   for (let left = reader.varint(); left > 0; left--) puts.push([read(), read()])
