@@ -55,7 +55,7 @@ describe("message sizes", () => {
     ({ one, other }) => {
       const rumors: Array<Rumor> = [one, other, one]
       const limit = rumors.reduce(
-        (sum, { _tag: _, ...rumor }) => sum + maxRumorSize({ ...rumor, hops: 0 }) + pulledRumorOverhead,
+        (sum, rumor) => sum + maxRumorSize(rumor) + pulledRumorOverhead,
         pullResponseSize
       )
       assert.isAtMost(size({ _tag: "PullResponse", rumors, more: true }), limit)
