@@ -1,4 +1,5 @@
 /** Helpers for the comparison of status documents. */
+import { addToGroup } from "../../../internal/collections/addToGroup.ts"
 import type * as Status from "../../../node/Status.ts"
 
 export type Documents = ReadonlyArray<Status.Document>
@@ -42,12 +43,7 @@ export const subject = (names: ReadonlyArray<string>, singular: string, plural: 
 
 export const groupBy = <A>(items: Iterable<A>, keyOf: (item: A) => string): Array<Array<A>> => {
   const groups = new Map<string, Array<A>>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key) ?? []
-    group.push(item)
-    groups.set(key, group)
-  }
+  for (const item of items) addToGroup(groups, keyOf(item), item)
   return [...groups.values()]
 }
 
