@@ -29,6 +29,7 @@
  *
  * @since 0.1.0
  */
+import { setUint32, uint32At } from "../../internal/encoding/bytes.ts"
 import { describeReadable, isReadable, magic, wireVersion } from "../../internal/encoding/formatVersion.ts"
 import { fnv1a, mixWords } from "../../internal/numbers/hash.ts"
 import type { Peer } from "../Protocol.ts"
@@ -185,16 +186,6 @@ export const destinationOf = (frame: Uint8Array): number => uint32At(frame, dest
 
 /** Returns the sender in the header. */
 export const senderOf = (frame: Uint8Array): number => uint32At(frame, senderAt)
-
-const setUint32 = (frame: Uint8Array, at: number, value: number): void => {
-  frame[at] = value >>> 24
-  frame[at + 1] = value >>> 16
-  frame[at + 2] = value >>> 8
-  frame[at + 3] = value
-}
-
-const uint32At = (frame: Uint8Array, at: number): number =>
-  ((frame[at]! << 24) | (frame[at + 1]! << 16) | (frame[at + 2]! << 8) | frame[at + 3]!) >>> 0
 
 // Returns the position after the message that begins at `start`, or `Infinity` if its length is invalid. The length is
 // a varint: 7 bits per byte, the least significant bits first. The length has at most 4 bytes, because a frame is

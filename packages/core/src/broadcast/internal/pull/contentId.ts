@@ -6,7 +6,7 @@
  */
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Hex from "effect/encoding/Hex"
-import { toUtf8 } from "../../../internal/encoding/bytes.ts"
+import { toUtf8, uint32At } from "../../../internal/encoding/bytes.ts"
 import type { Cipher } from "../../../transport/Cipher.ts"
 import type { Rumor } from "../../Strategy.ts"
 import { maxBulkMessageSize } from "../messageSizes.ts"
@@ -25,9 +25,9 @@ export const contentId = (
   if (payload.length <= maxBulkMessageSize) return undefined
   // spaces are unambiguous separators, because topic names and node names contain no white space
   const text = `${topic} ${origin} ${publishedAt} ${strategy} ${Hex.encode((cipher?.sha256 ?? sha256)(payload))}`
-  const hash = new DataView(sha256(toUtf8(text)).buffer)
+  const hash = sha256(toUtf8(text))
   // The id of a rumor has 53 bits.
-  const high21Bits = hash.getUint32(0) >>> 11
-  const low32Bits = hash.getUint32(4)
+  const high21Bits = uint32At(hash, 0) >>> 11
+  const low32Bits = uint32At(hash, 4)
   return high21Bits * 0x1_0000_0000 + low32Bits
 }
