@@ -38,8 +38,10 @@ export const ClusterName = Schema.String.check(isName(maxClusterNameSize))
 /** The name of a zone: like a {@link NodeId}, but at most 64 bytes. That is enough for any Kubernetes label value. */
 export const Zone = Schema.String.check(isName(64))
 
+export const maxUint32 = 0xffff_ffff
+
 /** An unsigned 32-bit integer. */
-export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff }))
+export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: maxUint32 }))
 
 /** A whole number that fits into 48 bits, such as a time in milliseconds or a sequence number. */
 export const Uint48 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))

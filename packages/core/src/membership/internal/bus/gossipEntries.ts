@@ -10,6 +10,7 @@
  * If n2 does not know the described member, it starts a handshake: it pings that member, and adds it to the table after
  * the answer.
  */
+import { maxUint32 } from "../../../internal/encoding/messageFields.ts"
 import type { Admission } from "../joining/admission.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
 import type { Bus } from "./bus.ts"
@@ -29,8 +30,6 @@ const minGossipEntries = 3
  */
 const gossipEntryOverhead = 32
 const headerOverhead = 72
-
-const maxUint32 = 0xffff_ffff
 
 /** Upper bound for the size of a string in UTF-8 bytes. */
 const sizeOfText = (text: string): number => {
