@@ -18,6 +18,7 @@ import type { PlatformError } from "effect/PlatformError"
 import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
+import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import { failInUse, isFull } from "./failures.ts"
 import { type LockWatcher, staleAfter, touchInterval } from "./lockWatcher.ts"
 import { fileMode } from "./permissions.ts"
@@ -90,7 +91,7 @@ export const make = Effect.fnUntraced(
     const create = Effect.scoped(Effect.gen(function*() {
       const file = yield* fs.open(path, { flag: "wx", mode: fileMode })
       const content = [id, inodeOf(yield* file.stat), ...holder].join("\n")
-      yield* file.writeAll(new TextEncoder().encode(content))
+      yield* file.writeAll(toUtf8(content))
       return content
     }))
 
