@@ -5,6 +5,7 @@
  * The node keeps the addresses of the last dead members that it removed. One of these addresses is enough to find the
  * other part of a cluster after a partition that was longer than `deadRetention`.
  */
+import { rotateAtRandom } from "../../../internal/numbers/random.ts"
 import type { Peer } from "../../../node/Protocol.ts"
 import { eventsOf } from "../events/memberEvents.ts"
 import type { Handlers, MembershipState } from "../membershipState.ts"
@@ -86,8 +87,7 @@ export class MemberRemoval {
     this.startRepeating()
     const [peer] = this.#state.choosePeers(1)
     if (peer === undefined) return
-    const start = this.#state.draw(removed.length)
-    for (const entry of [...removed.slice(start), ...removed.slice(0, start)].slice(0, maxRepeated)) {
+    for (const entry of rotateAtRandom(context.random, removed).slice(0, maxRepeated)) {
       for (const update of updatesOf(entry, this.#state)) {
         context.send(peer.state.address, update)
       }
