@@ -7,7 +7,7 @@ interface RandomSource {
 /** Returns a random integer from 0 to `bound - 1`. */
 export const randomInt = (random: RandomSource, bound: number): number => Math.floor(random.nextDoubleUnsafe() * bound)
 
-/** Draws a number of 32 bits, for example a salt. */
+/** Returns a random unsigned 32-bit integer, for example a salt. */
 export const randomUint32 = (random: RandomSource): number => randomInt(random, 0x1_0000_0000)
 
 /** Puts the items into a random order with a Fisher-Yates shuffle, and returns the same array. */

@@ -51,7 +51,7 @@ export class Claim {
     this.isReserved = false
   }
 
-  /** The live member dies or leaves. It needs no reservation if it has already failed this node's own probes. */
+  /** The member dies or leaves. It reserves its name, unless it has failed this node's probes, or is this node itself. */
   onGone({ isLocallySuspected, isPinned }: Entry): void {
     this.isReserved = !isLocallySuspected && !isPinned
   }
@@ -73,8 +73,9 @@ export class Claim {
  * Returns the entry that users see for a name. Among live members, these rules apply in order:
  *
  * 1. A member that answers this node wins over one that does not.
- * 2. The member that has had the name for the longest time wins.
- * 3. If the claims were simultaneous, the lower incarnation wins, so that all nodes choose the same member.
+ * 2. The earlier claim wins.
+ * 3. If the claims were simultaneous, a member that has been live for over 3 s longer than the other one wins.
+ * 4. The lower incarnation wins, and then the lower address, so that all nodes choose the same member.
  *
  * A gone member wins over the best live member only if it still reserves the name (`isReserved`), and its claim is
  * earlier or simultaneous. If all members with the name are gone, the highest incarnation wins.
@@ -90,8 +91,8 @@ export const chooseOwner = (named: ReadonlyArray<Entry>): Entry | undefined => {
 }
 
 /**
- * Returns an entry whose claim is simultaneous with a new one. The two processes must also have started at the same
- * time. Their incarnations show this, because a first incarnation is the start time of its process.
+ * Returns an entry whose claim is simultaneous with a new one. The two processes must also have started within 3 s of
+ * each other. Their incarnations show this, because a first incarnation is the start time of its process.
  */
 export const findSimultaneous = (named: ReadonlyArray<Entry>, incarnation: number, now: number): Entry | undefined =>
   named.find(({ claim, state }) => claim.isContestable(now) && Math.abs(state.incarnation - incarnation) <= sameTime)
