@@ -96,8 +96,8 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
     store,
     total: (store) => sum(last(store)),
     change: ({ context, store }, replica, next) => {
-      const own = store.filter(({ dot }) => isSameReplica(dot, replica))
       const dot = nextDot(context, replica)
+      const own = store.filter((entry) => isSameReplica(entry.dot, replica))
       const anchorIfAny = own.slice(0, 1)
       const previousTotal = own.at(-1)?.payload ?? totals.zero
       return {
