@@ -6,6 +6,7 @@ import * as Fs from "node:fs"
 import * as Http from "node:http"
 import * as Path from "node:path"
 import { runSync } from "../../../../tests/support/processes.ts"
+import { freePort } from "../../../../tests/support/servers/freePort.ts"
 import { logTo } from "../../../core/test/support/logs.ts"
 import { refusal, start, temporaryDirectory } from "../nodes.ts"
 
@@ -133,3 +134,11 @@ describe("HTTP", () => {
       assert.include(yield* refusal(Node({ httpPort: (yield* listener({})).port })), "Set GOSSIP_HTTP_PORT to a free")
     }))
 })
+
+it.live("the workers of node:cluster can share the HTTP port", () =>
+  Effect.gen(function*() {
+    const env = { GOSSIP_HTTP_PORT: String(yield* freePort), GOSSIP_LOCAL_DIRECTORY: yield* temporaryDirectory }
+    const { output, status } = runSync(process.execPath, [Path.join(import.meta.dirname, "twoWorkers.ts")], { env })
+    assert.strictEqual(status, 0, output)
+    assert.lengthOf(output.match(/serves its status at/g)!, 2)
+  }))
