@@ -1,4 +1,4 @@
-import { GossipPersistedCache } from "@effect-gossip/services"
+import { GossipPersistedCache, GossipPersistence } from "@effect-gossip/services"
 import { Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
@@ -68,3 +68,26 @@ it.simulation(
     assert.strictEqual(yield* sim.on("n2", get("x")), 2)
   })
 )
+
+const sharedStore = { nodes: 2, layer: GossipPersistence.layer }
+const anHour = { storeId: "prices", timeToLive: () => "1 hour" as const }
+const tea = new Price({ id: "tea" })
+
+it.simulation("a defect of a lookup is not stored", sharedStore, (sim) =>
+  Effect.gen(function*() {
+    const cache = yield* sim.on("n0", GossipPersistedCache.make((_: Price) => Effect.die("no route"), anHour))
+    yield* sim.advance("5 seconds")
+    yield* sim.on("n0", Effect.exit(cache.get(tea)))
+    const store = yield* sim.on("n0", Persistence.Persistence.use((persistence) => persistence.make(anHour)))
+    assert.isUndefined(yield* sim.on("n0", store.get(tea)))
+  }))
+
+it.simulation("a defect that another cache has stored counts as missing", sharedStore, (sim) =>
+  Effect.gen(function*() {
+    const cache = yield* sim.on("n0", GossipPersistedCache.make((_: Price) => Effect.succeed(10), anHour))
+    const other = yield* sim.on("n1", PersistedCache.make((_: Price) => Effect.die("no route"), anHour))
+    yield* sim.advance("5 seconds")
+    yield* sim.on("n1", Effect.exit(other.get(tea)))
+    yield* sim.advance("1 second")
+    assert.strictEqual(yield* sim.on("n0", cache.get(tea)), 10)
+  }))

@@ -184,3 +184,15 @@ it.simulation(
     }
   })
 )
+
+it.simulation("negative tokens fail, and give nothing back", { nodes: 2, layer }, (sim) =>
+  Effect.gen(function*() {
+    for (const algorithm of algorithms) {
+      const options = { algorithm, key: "ada", limit: 3, window: "1 hour" } as const
+      const take = (tokens: number) =>
+        sim.on("n0", RateLimiter.RateLimiter.use((limiter) => limiter.consume({ ...options, tokens })))
+      yield* take(3)
+      assert.include((yield* Effect.flip(take(-3))).message, "has no refund")
+      assert.strictEqual((yield* take(0)).remaining, 0)
+    }
+  }))

@@ -14,8 +14,8 @@ import { root } from "../../support/processes.ts"
 /**
  * Imports constants and classes from the only sample of a page that contains the text `marker`.
  *
- * The simulator starts the nodes, so this function leaves out the end of a program, from `const Main` on. For the same
- * reason, `NodeGossip.layer` only returns its options, which a test can then pass to the simulator.
+ * The simulator starts the nodes, so this function leaves out the end of a program, from `const Main` or `it.simulation` on.
+ * For the same reason, `NodeGossip.layer` only returns its options, which a test can then pass to the simulator.
  */
 export const loadSample = async <Exports>(
   page: string,
@@ -27,10 +27,12 @@ export const loadSample = async <Exports>(
   assert.lengthOf(samples, 1, `the samples of ${page} that contain "${marker}"`)
   const { code, line } = samples[0]!
   const definitions = code
-    .replace(/^const Main = [^]*/m, "")
+    .replace(/^(const Main = |it\.simulation\()[^]*/m, "")
     .replace(`import { NodeGossip } from "@effect-gossip/node"`, "const NodeGossip = { layer: (options) => options }")
 
-  const module = path.join(root, "build/recipes", `${page.replaceAll(/[/.]/g, "_")}_${line}.ts`)
+  // Only a module below `add-ons` can import the packages of the add-ons.
+  const folder = path.join(root, page.startsWith("add-ons/") ? "add-ons" : "", "build/recipes")
+  const module = path.join(folder, `${page.replaceAll(/[/.]/g, "_")}_${line}.ts`)
   fs.mkdirSync(path.dirname(module), { recursive: true })
   fs.writeFileSync(module, `${definitions}\nexport { ${names.join(", ")} }\n`)
   return import(/* @vite-ignore */ module)
