@@ -1,4 +1,5 @@
 /** Formats the output of the command `dev`: the log lines of its processes, and its own messages. */
+import * as Escape from "./escape.ts"
 import { count, padEnd, type Screen, type Style, widest, wrap } from "./layout.ts"
 import type { View } from "./output.ts"
 import type { Ending } from "./processes.ts"
@@ -41,6 +42,13 @@ export const statusOf = (ending: Ending): number | string => {
       return "an unknown cause"
   }
 }
+
+/** `NodeRuntime.runMain` ends with the code 130 after a signal, also if its program has stopped in an orderly way. */
+export const isNormalEnd = (status: number | string): boolean => status === 0 || status === 130
+
+/** Escapes an entry for the terminal. A log line comes from the user's own program, so it keeps its length and its text. */
+export const escape = (entry: Entry): Entry =>
+  entry._tag === "Line" ? { ...entry, line: Escape.controls(entry.line) } : Escape.deep(entry)
 
 /** The colours for the names of the processes. Red and yellow are left out, because they mark errors and warnings. */
 const colors: ReadonlyArray<Style> = [
@@ -110,7 +118,9 @@ export const show = (names: ReadonlyArray<string>): View<Entry> => (entry, scree
       const how = typeof entry.status === "string"
         ? `was killed by ${entry.status}`
         : `has ended with code ${entry.status}`
-      return [`${prefix(entry.name)} ${paint(entry.status === 0 ? "dim" : ["red", "bold"], `The process ${how}.`)}`]
+      return [
+        `${prefix(entry.name)} ${paint(isNormalEnd(entry.status) ? "dim" : ["red", "bold"], `The process ${how}.`)}`
+      ]
     }
     case "Stopping":
       return ["", paint("dim", "Stopping all processes. Another Ctrl-C kills them.")]

@@ -14,6 +14,15 @@ const codeOf = (character: string): string =>
 /** Replaces each dangerous character with its escape sequence, such as `\u001b`. */
 export const text = (value: string): string => value.replace(dangerous, codeOf)
 
+/** Matches the control characters, and the characters that override the direction of a text. */
+const controlling = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu
+
+/**
+ * Escapes only the characters that can control the terminal, for a log line that may quote the text of another node.
+ * Unlike {@link text}, this keeps the invisible characters that emoji and some languages need.
+ */
+export const controls = (value: string): string => value.replace(controlling, codeOf)
+
 /** Escapes and shortens all strings of a JSON value. */
 export const deep = <A>(value: A): A => {
   if (typeof value === "string") return text(value.length > maxLength ? `${value.slice(0, maxLength)}…` : value) as A

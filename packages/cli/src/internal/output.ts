@@ -19,15 +19,17 @@ export const Json = GlobalFlag.Setting("json")({
 /** Returns the lines that show a value to people. */
 export type View<A> = (value: A, screen: Layout.Screen) => ReadonlyArray<string>
 
-const render = Effect.fnUntraced(function*<A>(value: A, view: View<A>) {
+const render = Effect.fnUntraced(function*<A>(value: A, view: View<A>, escape: (value: A) => A = Escape.deep) {
   const isJson = yield* Json
   if (isJson) return Escape.json(value)
   const width = process.stdout.columns || Infinity
   const { canColor } = yield* TerminalCapabilities
-  return view(Escape.deep(value), Layout.screen(width, canColor)).join("\n")
+  return view(escape(value), Layout.screen(width, canColor)).join("\n")
 })
 
-export const print = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.log)
+/** @param escape replaces `Escape.deep` for a value that does not come from another node */
+export const print = <A>(value: A, view: View<A>, escape?: (value: A) => A) =>
+  Effect.flatMap(render(value, view, escape), Console.log)
 
 /** Prints a remark to standard error, so that standard output contains only the result, which a program can parse. */
 export const note = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.error)

@@ -1,6 +1,7 @@
 /** `dev` with real processes, and the other commands against them. */
 import { assert } from "@effect/vitest"
 import { Effect } from "effect"
+import * as Path from "node:path"
 import * as SharedPort from "../../../src/internal/sharedPort.ts"
 import { dev, test, until } from "../../devProcesses.ts"
 import { run } from "../../run.ts"
@@ -79,5 +80,35 @@ test(
 
     process.kill(Number(latePid), "SIGUSR2")
     yield* Effect.repeat(Effect.delay(ask, 100), { until: (answer) => answer === "application in node-3" })
+  })
+)
+
+test(
+  "the link appears although one process has ended at its start, and a long log line stays whole",
+  Effect.gen(function*() {
+    const command = yield* dev("firstEnds.ts", "-n", "2", "--port", "0")
+    const [, processes] = yield* command.wrote(/Open +http:[^]*Dashboard.*\n([^]*?)\n\n/)
+    assert.match(processes!, /^ +node-2 .*$/)
+    const [, line] = yield* command.wrote(/node-2 │ (\{.*)\n/)
+    assert.deepStrictEqual(JSON.parse(line!), { stack: "x".repeat(3000), error: "👩‍💻" })
+    assert.include(line, "👩‍💻")
+  })
+)
+
+test(
+  "the exit code 130 of all processes is no failure",
+  Effect.gen(function*() {
+    const command = yield* dev("firstEnds.ts", "-n", "1", "--port", "0")
+    assert.strictEqual(yield* command.ended, 0)
+  })
+)
+
+test(
+  "a missing program and a wrong number each get one plain sentence",
+  Effect.gen(function*() {
+    const missing = yield* run("dev", "nofile.ts")
+    assert.deepStrictEqual([missing.code, missing.err], [2, `✗ There is no file ${Path.resolve("nofile.ts")}.`])
+    const none = yield* run("dev", "-n", "0", import.meta.filename)
+    assert.include(none.err, `--nodes: "0". Expected a number from 1 to 64.\n`)
   })
 )
