@@ -71,7 +71,7 @@ export const layerByView: Election = (options) =>
  * How long a node may lead if its "bid" (its request for votes) wins a majority. The time counts from the bid, on the
  * node's own clock.
  */
-const lease = Duration.toMillis("3 seconds")
+const leaseDuration = Duration.toMillis("3 seconds")
 
 /**
  * How long a node waits after a vote before it may vote for a different node, measured by its own clock.
@@ -79,7 +79,7 @@ const lease = Duration.toMillis("3 seconds")
  * With perfect clocks the duration of the lease would be enough. Five times this duration is safe even if the leader's
  * clock runs at half the normal rate, and the clock of a voter at twice the normal rate.
  */
-const promise = 5 * lease
+const promiseDuration = 5 * leaseDuration
 
 /** A bid for leadership: the bidding process's random id, and a timestamp from its clock. */
 const Bid = Schema.Struct({ by: Schema.Int, at: Schema.Finite })
@@ -112,21 +112,23 @@ export const layerByLease: Election = (options) =>
 
       // A restarted process does not know what it promised before the restart. So it does not vote until all such
       // promises have expired.
-      const process = yield* Random.nextInt
+      const processId = yield* Random.nextInt
       let vote: typeof Bid.Type | undefined
-      let promisedUntil = (yield* now) + promise
+      let promisedUntil = (yield* now) + promiseDuration
 
       const voteAndBid = Effect.gen(function*() {
         const { id } = yield* membership.self
         const chosen = candidate(yield* membership.members, options)
         // Read the time after reading the members, so that a promise never starts before its bid.
         const at = yield* now
-        const bid = chosen?.id === id ? { by: process, at } : undefined
+        const bid = chosen?.id === id ? { by: processId, at } : undefined
         const latest = bid ?? ballotOf(chosen)?.bid
         const isNew = latest?.by !== vote?.by || latest?.at !== vote?.at
-        if (latest !== undefined && isNew && (latest.by === vote?.by || at >= promisedUntil)) {
+        const isSameBidder = latest?.by === vote?.by
+        const mayVote = isSameBidder || at >= promisedUntil
+        if (latest !== undefined && isNew && mayVote) {
           vote = latest
-          promisedUntil = at + promise
+          promisedUntil = at + promiseDuration
         }
         yield* ballot.set({ ...(bid !== undefined && { bid }), ...(vote !== undefined && { vote }) })
       })
@@ -137,12 +139,12 @@ export const layerByLease: Election = (options) =>
         leads: Effect.gen(function*() {
           const members = yield* membership.knownMembers
           const bids = members.flatMap((member) => ballotOf(member)?.vote ?? [])
-            .filter(({ by }) => by === process)
+            .filter(({ by }) => by === processId)
             .map(({ at }) => at)
             .toSorted((a, b) => b - a)
           // Find the latest bid that has a majority. A vote for a later bid also counts for the earlier ones.
           const granted = bids.find((_, index) => isMajority(index + 1, options))
-          return granted !== undefined && (yield* now) < granted + lease
+          return granted !== undefined && (yield* now) < granted + leaseDuration
         })
       }
     })

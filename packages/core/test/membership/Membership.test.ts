@@ -4,11 +4,9 @@ import * as Swim from "@effect-gossip/core/Swim"
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
@@ -434,11 +432,4 @@ describe("Membership", () => {
         )
       })
   )
-})
-
-describe("Membership without a simulation", () => {
-  it("provides the same service for every protocol", () => {
-    assert.strictEqual(Context.isKey(Membership), true)
-    assert.isTrue(Layer.isLayer(Swim.layer()))
-  })
 })

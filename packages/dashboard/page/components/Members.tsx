@@ -35,6 +35,8 @@ export const SeenAs = ({ node }: { readonly node: Node }) => {
 /** Shows whether the node is ready. If its data is old, shows the age instead. */
 export const Answer = ({ at, node }: { readonly node: Node; readonly at: number }) => {
   const { isGone, report, view } = node
+  // Nobody expects an answer from a node that has left.
+  if (isGone && worstOf(node) === "Left") return <span className="muted">–</span>
   if (view === undefined) {
     const text = report === undefined ? "No answer" : `Unresponsive for ${Format.age(at - report.receivedAt)}`
     return <State tone={isGone ? "off" : "warning"}>{text}</State>
