@@ -30,7 +30,9 @@ export const loadSample = async <Exports>(
     .replace(/^const Main = [^]*/m, "")
     .replace(`import { NodeGossip } from "@effect-gossip/node"`, "const NodeGossip = { layer: (options) => options }")
 
-  const module = path.join(root, "build/recipes", `${page.replaceAll(/[/.]/g, "_")}_${line}.ts`)
+  // Only a module below `add-ons` can import the packages of the add-ons.
+  const folder = path.join(root, page.startsWith("add-ons/") ? "add-ons" : "", "build/recipes")
+  const module = path.join(folder, `${page.replaceAll(/[/.]/g, "_")}_${line}.ts`)
   fs.mkdirSync(path.dirname(module), { recursive: true })
   fs.writeFileSync(module, `${definitions}\nexport { ${names.join(", ")} }\n`)
   return import(/* @vite-ignore */ module)

@@ -43,6 +43,8 @@ export class RoundWaiters {
    */
   addJob(job: ScheduledJob, onAccepted: () => void): void {
     this.#newJobs.set(job, onAccepted)
+    // A lock may already wait for the same name. Wake it, so that it fails, and does not count as a standby from now on.
+    this.#queueLatches.get(job.name)?.openUnsafe()
   }
 
   removeJob(job: ScheduledJob): void {

@@ -1,0 +1,99 @@
+/** When a failed run is repeated, and when a long run gets a warning. */
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { logFormattedTo } from "../../../../../packages/core/test/support/logs.ts"
+import * as Lease from "../../../src/Lease.ts"
+import * as LeaseTest from "../../../src/LeaseTest.ts"
+
+const once = "10 0 0 * * *"
+
+/** Runs a job on one node, whose other layers need 3 s to close. Returns the log, and the number of attempts. */
+const run = (
+  schedule: string,
+  work: Effect.Effect<unknown, Error | string, Lease.Lease>,
+  program: (sim: Simulation.Simulation<Lease.Lease>, attempts: () => number) => Effect.fn.Return<void, Error>
+) => {
+  const lines: Array<string> = []
+  let attempts = 0
+  const job = Effect.andThen(Effect.sync(() => attempts++), work)
+  const layer = Layer.effectDiscard(Effect.gen(function*() {
+    yield* Effect.forkScoped(Lease.cron("invoices", schedule, job))
+    yield* Effect.addFinalizer(() => Effect.sleep("3 seconds"))
+  })).pipe(Layer.provideMerge(LeaseTest.layer()), Layer.provide(logFormattedTo(lines)))
+  const linesBeforeEnd = Simulation.runSync(
+    { nodes: 1, layer, minimumLogLevel: "Warn" },
+    (sim) => Effect.map(Effect.gen(() => program(sim, () => attempts)), () => [...lines])
+  )
+  return { attempts, count: (text: string) => linesBeforeEnd.filter((line) => line.includes(text)).length }
+}
+
+function* restartDuringRun(sim: Simulation.Simulation<Lease.Lease>) {
+  yield* sim.advance("11 seconds")
+  yield* sim.stop("n0")
+  yield* sim.start("n0")
+  yield* sim.advance("20 seconds")
+}
+
+describe("a run", () => {
+  it("that succeeds while the layers close is not repeated", () => {
+    assert.strictEqual(run(once, Effect.sleep("2 seconds"), restartDuringRun).attempts, 1)
+  })
+
+  it("that fails while the layers close is logged, and is repeated once after the restart", () => {
+    const { attempts, count } = run(once, Effect.delay(Effect.fail("card declined"), "2 seconds"), restartDuringRun)
+    assert.deepStrictEqual([attempts, count("card declined"), count("has not finished")], [2, 2, 0])
+  })
+
+  it("that always freezes and then fails is logged, and is repeated up to maxAttempts", () => {
+    const failAfterFreeze = Effect.forever(Effect.gen(function*() {
+      const before = yield* Clock.currentTimeMillis
+      yield* Effect.sleep("10 millis")
+      if ((yield* Clock.currentTimeMillis) - before > 2000) return yield* Effect.fail("timed out")
+    }))
+    const { attempts, count } = run(once, failAfterFreeze, function*(sim, attempts) {
+      let freezes = 0
+      for (let second = 0; second < 120; second++) {
+        yield* sim.advance("1 second")
+        if (attempts() === freezes) continue
+        freezes++
+        yield* sim.inject(Fault.pause("n0", { for: "5 seconds" }))
+      }
+    })
+    assert.strictEqual(attempts, 3)
+    assert.isAbove(count("timed out"), 0)
+  })
+
+  it.each([0, 70, 140, 210])("is repeated if a lock that it takes after %d ms notices an outage first", (delay) => {
+    const work = Effect.delay(Lease.withLease("billing", Effect.sleep("15 seconds")), delay)
+    const { attempts } = run(once, work, function*(sim) {
+      yield* sim.advance("12 seconds")
+      yield* sim.inject(Fault.storeOutage({ for: "5 seconds" }))
+      yield* sim.advance("40 seconds")
+    })
+    assert.strictEqual(attempts, 2)
+  })
+})
+
+describe("the warning about a long run", () => {
+  const warningsWithin = (seconds: number, work: Effect.Effect<void>) =>
+    run("*/10 * * * * *", work, function*(sim) {
+      yield* sim.advance(seconds * 1000)
+    }).count("a run of the job invoices has lasted")
+
+  it("comes when a run has lasted for a whole period", () => {
+    assert.deepStrictEqual([warningsWithin(19, Effect.never), warningsWithin(21, Effect.never)], [0, 1])
+  })
+
+  it("does not come for runs that end within their period", () => {
+    assert.strictEqual(warningsWithin(60, Effect.sleep("9 seconds")), 0)
+  })
+
+  it.each([["hangs", Effect.never], ["is always slow", Effect.sleep("11 seconds")]])(
+    "comes once in ten minutes for a job that %s",
+    (_, work) => assert.deepStrictEqual([warningsWithin(615, work), warningsWithin(640, work)], [1, 2])
+  )
+})
