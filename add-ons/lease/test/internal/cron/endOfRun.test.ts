@@ -21,7 +21,8 @@ const run = (
   let attempts = 0
   const job = Effect.andThen(Effect.sync(() => attempts++), work)
   const layer = Layer.effectDiscard(Effect.gen(function*() {
-    yield* Effect.forkScoped(Lease.cron("invoices", schedule, job))
+    // The delay moves the checks of the job's lease to other moments than the renewals of the node.
+    yield* Effect.forkScoped(Effect.delay(Lease.cron("invoices", schedule, job), "250 millis"))
     yield* Effect.addFinalizer(() => Effect.sleep("3 seconds"))
   })).pipe(Layer.provideMerge(LeaseTest.layer()), Layer.provide(logFormattedTo(lines)))
   const linesBeforeEnd = Simulation.runSync(
