@@ -44,6 +44,7 @@
  * @since 0.1.0
  */
 
+import { OptionSchema } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/Membership"
 import type { OpenError } from "@effect-gossip/core/Replication"
 import * as Lease from "@effect-gossip/lease/Lease"
@@ -69,12 +70,13 @@ import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as HashRing from "effect/HashRing"
 import * as Layer from "effect/Layer"
+import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import type { ClusterStatus } from "./ClusterStatus.ts"
 import type { EntityStore } from "./EntityStore.ts"
 import type * as GossipCluster from "./GossipCluster.ts"
 import { lockTimes } from "./internal/locks.ts"
-import { layerLeaseConfig, layerLeases } from "./internal/runner/runner.ts"
+import { layerLeaseConfig, layerLeases, ShardingOptions } from "./internal/runner/runner.ts"
 import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runnerInfo.ts"
 import { shardsOf } from "./internal/shards/currentRunner.ts"
 import * as SimulatedStore from "./internal/store/simulatedStore.ts"
@@ -159,6 +161,11 @@ const layerRunner = Layer.effect(
   })
 ).pipe(Layer.provide(RunnerInfo.layer))
 
+const ClusterOptions = Schema.Struct({
+  persistMessages: Schema.optional(Schema.Boolean),
+  shardingConfig: ShardingOptions
+})
+
 /**
  * All nodes share the stored messages. Each process still has its own storage service, because the service tracks the
  * callers that are waiting for replies.
@@ -197,7 +204,8 @@ export const layer = <R, E>(
     Layer.provideMerge(EntitySteps.layer),
     Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, messages))),
     Layer.provideMerge([Lease.layer({ duration }), SimulatedStore.layer]),
-    Layer.provideMerge(providedOrSimulatedLeaseStore)
+    Layer.provideMerge(providedOrSimulatedLeaseStore),
+    Layer.provide(Layer.effectDiscard(OptionSchema.decode(ClusterOptions, options, ["leaseDuration"])))
   )
 }
 

@@ -41,6 +41,7 @@
  * @since 0.1.0
  */
 
+import { OptionSchema } from "@effect-gossip/core/AddOn"
 import type { GossipError, PermanentFailure } from "@effect-gossip/core/Gossip"
 import type { LocalNode } from "@effect-gossip/core/LocalNode"
 import type { PresenceLists } from "@effect-gossip/core/Presence"
@@ -164,9 +165,22 @@ export const Service =
     class Entries extends Presence.Service<Entries>()(id, { ...options, key: Schema.String }) {}
     return Object.assign(Tag, {
       valueSchema: options.value,
-      layer: Layer.effect(Tag, make<Entries, V["Type"]>(Entries)).pipe(Layer.provide(Entries.layer))
+      layer: Layer.effect(Tag, make<Entries, V["Type"]>(Entries)).pipe(
+        Layer.provide(Entries.layer),
+        Layer.provide(Layer.effectDiscard(OptionSchema.checkNames(options, Object.keys(optionNames))))
+      )
     }) satisfies Definition<Self, Id, V> as never
   }
+
+/** `Presence` would also accept `key` and `group`, which have no effect in a registry. */
+const optionNames: Record<keyof Options<Schema.String>, true> = {
+  value: true,
+  maxKeySize: true,
+  maxValueSize: true,
+  maxEntries: true,
+  maxBytes: true,
+  waitForSync: true
+}
 
 const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
   Effect.gen(function*() {

@@ -9,9 +9,9 @@ import * as TransportSuite from "../src/TransportSuite.ts"
 
 const unreachable = Address.fromStringUnsafe("10.0.0.255:7946")
 
-const withAddress = (options: TransportSuite.OpenOptions): MemoryTransport.Options => ({
+const withAddress = ({ index, ...options }: TransportSuite.OpenOptions): MemoryTransport.Options => ({
   ...options,
-  address: options.address ?? Address.makeUnsafe({ host: `10.0.0.${options.index + 1}`, port: 7946 })
+  address: options.address ?? Address.makeUnsafe({ host: `10.0.0.${index + 1}`, port: 7946 })
 })
 
 /** Opens a transport that accepts connections, and never reads from them. */

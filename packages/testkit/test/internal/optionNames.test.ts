@@ -1,6 +1,6 @@
-import { Fault, Latency, Operation, Simulation } from "@effect-gossip/testkit"
+import { Fault, Latency, Operation, SimulatedNetwork, Simulation, TestNodes, VirtualTime } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Effect, Layer } from "effect"
 
 /** The cast stands for a test whose types nobody checks. */
 const withTypo = (options: object = {}) => ({ ...options, typo: 1 }) as never
@@ -8,6 +8,11 @@ const typo = withTypo()
 const group = ["n0"]
 
 const constructors: Record<string, () => unknown> = {
+  "VirtualTime.layer": () => Effect.runSync(Effect.scoped(Layer.build(VirtualTime.layer(typo)))),
+  "VirtualTime.runSync": () => VirtualTime.runSync(Effect.void, typo),
+  "SimulatedNetwork.layer": () => Effect.runSync(Effect.scoped(Layer.build(SimulatedNetwork.layer(typo)))),
+  "TestNodes.start": () => Effect.runSync(Effect.scoped(TestNodes.start([Layer.empty], typo))),
+  "TestNodes.run": () => Effect.runSync(TestNodes.run(Effect.void, typo)),
   crash: () => Fault.crash("n0", typo),
   kill: () => Fault.kill("n0", typo),
   join: () => Fault.join("n9", typo),
