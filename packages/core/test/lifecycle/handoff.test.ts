@@ -1,4 +1,4 @@
-import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { Address, Gossip, Membership, MemoryTransport, ReplicaStore, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { Lifecycle } from "@effect-gossip/core/Lifecycle"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
@@ -234,6 +234,21 @@ describe("a leaving node", () => {
           lines.find((line) => line.includes("no member stays") && line.includes(data))!
         assert.include(warningAbout("Carts"), "disk")
         assert.notInclude(warningAbout("topic messages"), "disk")
+      })
+    ))
+
+  it("does not speak of lost data if it is the last one after a crash, and has the map on its own disk", () =>
+    run(
+      { nodes: 2, layer, parts: ReplicaStore.layerKeyValueStore() },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("3 seconds")
+        yield* sim.kill("n1")
+        yield* sim.advance("90 seconds")
+        yield* sim.on("n0", fill(1))
+        yield* sim.stop("n0")
+        const warning = lines.find((line) => line.includes("no member stays") && line.includes("Carts"))
+        assert.include(warning, "it may lack this data")
+        assert.notInclude(warning, "is lost")
       })
     ))
 
