@@ -185,3 +185,17 @@ test(
     assert.deepStrictEqual((yield* statusOf(sim)).problems, ["TimersOverdue"])
   })
 )
+
+it("a fiber that the build of the handlers forks does not stay in the trace of the load", () => {
+  const traces: Array<string> = []
+  const poll = Effect.useSpan("poll", ({ traceId }) => Effect.sync(() => traces.push(traceId)))
+  const layer = DurableEntity.make(Room, { state: Schema.String, initial: "" }).toLayer(() =>
+    Effect.as(Effect.forkScoped(Effect.andThen(poll, poll)), { Say: () => Effect.void, Plan: () => Effect.void })
+  )
+  const exit = runCluster(
+    { nodes: 1, seed: 1, layer, shardingConfig: { shardsPerGroup: 1 } },
+    (sim) => Effect.andThen(sim.on("n0", say), sim.advance("1 second"))
+  )
+  if (Exit.isFailure(exit)) Effect.runSync(exit)
+  assert.strictEqual(new Set(traces).size, 2)
+})
