@@ -14,6 +14,7 @@ import * as Bundle from "./bundle.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
 import * as CommonJs from "./commonJs.ts"
+import * as DynamicImports from "./dynamicImports.ts"
 import * as ForgedCertificates from "./forgedCertificates.ts"
 import { parseReadme } from "./readmes.ts"
 import {
@@ -92,6 +93,7 @@ const program = Effect.gen(function*() {
   )
   yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
   yield* step("tsx ran a program in a CommonJS project", CommonJs.check(library.folder))
+  yield* step("each dynamic import worked in that project", DynamicImports.check(library.folder))
   yield* step("bundled a program with esbuild, and ran the bundle", Bundle.checkRecipe(library.folder))
   yield* step("a bundle without require named the remedy", Bundle.checkWithoutRequire(library.folder))
   yield* checkWithPnpm(pnpm, mainReadme.programs.get("main.ts")!)

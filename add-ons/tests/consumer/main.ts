@@ -20,6 +20,7 @@ import { findInPackages } from "../../../tests/support/layout.ts"
 import { root } from "../../../tests/support/processes.ts"
 import { ignoreShellVariables } from "../../../tests/support/shellVariables.ts"
 import * as Postgres from "../servers/postgres.ts"
+import * as DynamicImports from "./dynamicImports.ts"
 import * as Promises from "./promises.ts"
 
 ignoreShellVariables()
@@ -54,6 +55,10 @@ const program = Effect.gen(function*() {
   yield* checkWithPnpm(projects["all-pnpm"], nodeWithLeases)
 
   const postgres = yield* Postgres.start
+  yield* step(
+    "each dynamic import worked under tsx in a CommonJS project",
+    DynamicImports.check(projects.all.folder, yield* postgres.create("commonjs"))
+  )
   const checkPromises = Effect.fnUntraced(function*(manager: Manager) {
     const { folder, installs: [tarball] } = projects[`promises-${manager}`]
     const databaseUrl = yield* postgres.create(manager)

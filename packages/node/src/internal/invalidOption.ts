@@ -1,8 +1,9 @@
 /** Makes the `InvalidOption` errors of `NodeGossip`, which tell the user which option or variable to correct. */
 import { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import { Variables } from "@effect-gossip/core/internal"
-import { TransportError } from "@effect-gossip/core/Transport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import * as Effect from "effect/Effect"
+import * as Predicate from "effect/Predicate"
 
 /** Makes the error for an option that prevents the start. */
 export const invalid = (option: string, problem: string): GossipError<InvalidOption> =>
@@ -20,6 +21,9 @@ const causes: Record<string, ReadonlyArray<string>> = {
   UnknownHost: ["host", "advertise"]
 }
 
+/** Compares the tag, because under tsx in a CommonJS project, the TLS transport has its own copy of the class. */
+const isTransportError = (error: unknown): error is TransportError => Predicate.isTagged(error, "TransportError")
+
 /**
  * Fails with the error. If the faulty option came from an environment variable, the error names that variable.
  * `Variables.explain` does that for `InvalidOption`, and this function also does it for transport errors. For example,
@@ -28,7 +32,7 @@ const causes: Record<string, ReadonlyArray<string>> = {
  * @param variableOf returns the name of the variable for an option, or `undefined` if the program has set the option
  */
 export const explain = Effect.fnUntraced(function*<E>(error: E, variableOf: (option: string) => string | undefined) {
-  if (!(error instanceof TransportError)) return yield* Variables.explain(error, variableOf)
+  if (!isTransportError(error)) return yield* Variables.explain(error, variableOf)
   const { reason }: TransportError = error
   for (const option of causes[reason._tag] ?? []) {
     const name = variableOf(option)
