@@ -1,5 +1,8 @@
 import { Membership, Metrics as MembershipMetrics } from "@effect-gossip/core/Membership"
+import * as Protocol from "@effect-gossip/core/Protocol"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Swim from "@effect-gossip/core/Swim"
 import { assert, describe, it } from "@effect/vitest"
 import * as Duration from "effect/Duration"
@@ -8,6 +11,7 @@ import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import * as Metric from "effect/Metric"
 import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
 import * as MemberMetadata from "../../core/src/membership/memberMetadata.ts"
 import { reasonTagOf } from "../../core/test/support/failures.ts"
 import { scaled } from "../../core/test/support/scale.ts"
@@ -243,4 +247,65 @@ describe("Simulation", () => {
       yield* Effect.scoped(Simulation.make({ nodes: 5, start: false }))
       assert.strictEqual(network.totals().datagramsSent, before)
     }).pipe(Effect.provide(SimulatedNetwork.layer())))
+})
+
+describe("a restarted node without a disk", () => {
+  class Prices extends ReplicatedMap.Service<Prices>()("Prices", { key: Schema.String, value: Schema.Int }) {}
+
+  const priceAfterRestart = (name: string, gossip: { readonly seeds?: ReadonlyArray<string> } = {}) =>
+    Simulation.runSync(
+      { nodes: 3, layer: Prices.layer, gossip },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n2", Prices.use((prices) => prices.set("tea", 3)))
+        yield* sim.advance("5 seconds")
+        yield* sim.crash(name)
+        yield* sim.advance("30 seconds")
+        yield* sim.start(name)
+        return yield* sim.on(name, Prices.use((prices) => prices.get("tea")))
+      })
+    )
+
+  it.each(["n0", "n1"])("gets the data of the cluster: %s", (name) => {
+    assert.deepStrictEqual(priceAfterRestart(name), Option.some(3))
+  })
+
+  it("has an empty map if it is the only seed", () => {
+    assert.deepStrictEqual(priceAfterRestart("n0", { seeds: ["n0"] }), Option.none())
+  })
+
+  it("waits 30 s for the others after a crash of all nodes, even if it is the first node", () =>
+    Simulation.runSync(
+      { nodes: 3, layer: Prices.layer },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("5 seconds")
+        for (const name of sim.running()) yield* sim.crash(name)
+        const crashedAt = sim.now()
+        yield* sim.start("n0")
+        yield* sim.until(sim.on("n0", Readiness.use(({ isReady }) => isReady)), { atMost: "1 minute" })
+        assert.closeTo(sim.now() - crashedAt, 30_000, 2000)
+      })
+    ))
+})
+
+it("count returns 0 for a counter of a user's protocol that has not counted yet", () => {
+  const epochs = Metric.counter("app_epochs_total")
+  class Epochs extends Protocol.Service<Epochs>()("app/Epochs", {
+    messages: Schema.Union([Schema.TaggedStruct("epochs/Begin", {})]),
+    make: (context) => ({
+      start: () => {
+        context.setTimer(1000, () => context.count(epochs))
+      },
+      receive: () => {},
+      commands: {}
+    })
+  }) {}
+
+  Simulation.runSync(
+    { nodes: 1, layer: Epochs.layer },
+    Effect.fnUntraced(function*(sim) {
+      assert.strictEqual(sim.count("n0", epochs), 0)
+      yield* sim.advance("2 seconds")
+      assert.strictEqual(sim.count("n0", epochs), 1)
+    })
+  )
 })

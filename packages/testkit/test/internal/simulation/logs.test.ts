@@ -1,6 +1,7 @@
-import { ClusterBus, LocalNode, Protocol, Swim } from "@effect-gossip/core"
+import { ClusterBus, LocalNode, Protocol, ReplicaStore, ReplicatedMap, Swim } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Logger, Schema } from "effect"
+import { Effect, Layer, Logger, References, Schema } from "effect"
+import { logTo } from "../../../../core/test/support/logs.ts"
 import * as Simulation from "../../../src/Simulation.ts"
 import * as Timeline from "../../../src/Timeline.ts"
 
@@ -65,4 +66,43 @@ describe("the steps of a run", () => {
         assert.deepStrictEqual<unknown>(levels, expected)
       })
   )
+})
+
+describe("the log of a node", () => {
+  class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
+
+  const disk = ReplicaStore.layerKeyValueStore()
+  const options = { nodes: 1, layer: Flags.layer, parts: disk, minimumLogLevel: "Error" } as const
+  const write = (sim: Simulation.Simulation<Flags>) => sim.on("n0", Flags.use((flags) => flags.set("sale", true)))
+
+  it.effect("has no errors from the end of a run with a disk, whether or not the run is recorded", () =>
+    Effect.gen(function*() {
+      const lines: Array<string> = []
+      yield* Effect.provide(Simulation.runEffect(options, write), logTo(lines))
+      yield* Effect.provide(Simulation.runEffect(options, write, () => {}), logTo(lines))
+      assert.deepStrictEqual(lines, [])
+    }))
+
+  it("has no such errors if the logger is one of the parts", () => {
+    const lines: Array<string> = []
+    Simulation.runSync({ ...options, parts: Layer.merge(disk, logTo(lines)) }, write)
+    assert.deepStrictEqual(lines, [])
+  })
+
+  it.effect("has the errors of the finalizers at an orderly stop", () =>
+    Effect.gen(function*() {
+      const lines: Array<string> = []
+      const layer = Layer.effectDiscard(Effect.addFinalizer(() => Effect.logError("mine")))
+      const run = Simulation.runEffect({ nodes: 1, layer, minimumLogLevel: "Error" }, (sim) => sim.stop("n0"))
+      yield* Effect.provide(run, logTo(lines))
+      assert.deepStrictEqual(lines, ["mine"])
+    }))
+
+  it.effect("has the lines of an effect that lowers its own log level", () =>
+    Effect.gen(function*() {
+      const lines: Array<string> = []
+      const log = Effect.provideService(Effect.logInfo("mine"), References.MinimumLogLevel, "Debug")
+      yield* Effect.provide(Simulation.runEffect({ nodes: 1 }, (sim) => sim.on("n0", log)), logTo(lines))
+      assert.deepStrictEqual(lines, ["mine"])
+    }))
 })

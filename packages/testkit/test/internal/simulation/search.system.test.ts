@@ -40,6 +40,15 @@ describe("a search", () => {
     assert.sameMembers(found.faults.map((fault) => `${fault._tag} ${nodesOf(fault)}`), ["Crash n1", "Crash n2"])
   })
 
+  it("tries the empty schedule first, and no other one if that fails too", () => {
+    const faults = { ...search.faults, minFaults: 3 }
+    const result = Simulation.explore({ ...search, faults, program: () => Effect.fail("needs no fault") })
+    assert(result._tag === "Failed")
+    assert.isAtLeast(result.found.length, 3)
+    assert.deepStrictEqual(result.faults, [])
+    assert.strictEqual(result.shrinkRuns, 1)
+  })
+
   it("prints the problem, the faults and a replay token", () => {
     assert(found._tag === "Failed")
     const text = Simulation.format(found)
