@@ -183,3 +183,27 @@ describe("Handle errors", () => {
     })
   )
 })
+
+describe("Change a value", () => {
+  it.simulation(
+    "after `track` and `set`, the entry ends with its scope, and no old value returns",
+    { ...threeNodes, layer: OnlineUsers.layer },
+    Effect.fn(function*(sim) {
+      const seen: Array<string> = []
+      const listen = OnlineUsers.use((users) =>
+        users.listen((change) => Effect.sync(() => seen.push(change._tag === "Left" ? "Left" : change.value.device)))
+      )
+      const connection = OnlineUsers.use(Effect.fn(function*(users) {
+        yield* users.track("ada", { device: "phone" })
+        yield* Effect.sleep("5 seconds")
+        yield* users.set("ada", { device: "laptop" })
+        yield* Effect.sleep("5 seconds")
+      }))
+      yield* settle(sim)
+      yield* sim.on("n1", listen)
+      yield* sim.on("n0", Effect.scoped(connection))
+      yield* settle(sim)
+      assert.deepStrictEqual(seen, ["phone", "laptop", "Left"])
+    })
+  )
+})
