@@ -18,6 +18,30 @@ const scripts: Scripts = {
 }
 
 describe("a call", () => {
+  it.live(
+    "lets the event loop turn while an entity with a large state works off its queue",
+    Effect.fnUntraced(function*() {
+      const Seats = Schema.Array(Schema.Struct({ id: Schema.Int, owner: Schema.NullOr(Schema.String) }))
+      const Concert = Entity.make("Concert", [Rpc.make("Book", { payload: { id: Schema.Int } }), Rpc.make("Wait")])
+      const initial = Array.from({ length: 20_000 }, (_, id) => ({ id, owner: null }))
+      let inThisTurn = 0
+      let mostInOneTurn = 0
+      const layer = DurableEntity.make(Concert, { state: Seats, initial }).toLayer((state) => ({
+        Wait: () => Effect.sleep("100 millis"),
+        Book: Effect.fnUntraced(function*({ payload: { id } }) {
+          if (inThisTurn === 0) setImmediate(() => inThisTurn = 0)
+          inThisTurn++
+          mostInOneTurn = Math.max(mostInOneTurn, inThisTurn)
+          yield* state.update((seats) => seats.with(id, { id, owner: "ann" }))
+        })
+      }))
+      const concert = yield* (yield* start(Concert, layer, yield* makeStore))("a")
+      const bookings = Array.from({ length: 50 }, (_, id) => concert.Book({ id }))
+      yield* Effect.all([concert.Wait(), ...bookings], { concurrency: "unbounded" })
+      assert.isBelow(mostInOneTurn, 30)
+    })
+  )
+
   it.effect(
     "changes nothing if it fails, dies or is interrupted",
     Effect.fnUntraced(function*() {
