@@ -12,6 +12,7 @@ import * as Address from "../../src/Address.ts"
 import * as MemoryTransport from "../../src/transport/MemoryTransport.ts"
 import { Transport } from "../../src/transport/Transport.ts"
 import { reasonOf } from "../support/failures.ts"
+import { logTo } from "../support/logs.ts"
 
 // These tests cover only behaviour that is specific to this transport. The conformance suite of the testkit covers the
 // rules for all transports.
@@ -46,6 +47,16 @@ describe("MemoryTransport", () => {
       const network = yield* MemoryTransport.MemoryNetwork
       assert.deepStrictEqual(network.addresses(), [here, there])
     }).pipe(Effect.scoped, Effect.provide(MemoryTransport.layerNetwork)))
+
+  it.effect("logs the defect of a handler as an error, at a limited rate", () => {
+    const lines: Array<string> = []
+    return Effect.gen(function*() {
+      const a = peer(yield* MemoryTransport.makeNetwork().open({ address: here }))
+      yield* a.accept(() => Effect.die("my bug"))
+      yield* Effect.replicateEffect(Effect.exit(roundTrip(a, here, bytes(1))), 15)
+      assert.lengthOf(lines.filter((line) => line.includes("my bug")), 10)
+    }).pipe(Effect.provide(logTo(lines, "Error")))
+  })
 
   it.effect("has the default limits of all transports", () =>
     Effect.gen(function*() {

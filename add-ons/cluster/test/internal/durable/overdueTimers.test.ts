@@ -1,11 +1,16 @@
-import { assert, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Status } from "@effect-gossip/core/Status"
+import type { Simulation } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { type Duration, Effect } from "effect"
 import { ShardId, Sharding } from "effect/cluster"
 import { TestClock } from "effect/testing"
+import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as OverdueTimers from "../../../src/internal/durable/overdueTimers.ts"
 import * as FailingTimers from "../../../src/internal/durable/timers/failingTimers.ts"
 import type { WatchedStore } from "../../../src/internal/durable/watchedStore.ts"
 import { CurrentRunner, type LocalRunner } from "../../../src/internal/shards/currentRunner.ts"
+import { boxes, call } from "./scripts.ts"
 
 const node = {
   hostableShards: [ShardId.make("default", 1)],
@@ -21,9 +26,53 @@ it.effect("counts the timers that wait behind 1,500 slow ones", () =>
     const count = yield* overdue.add("Room")
     for (const { key, wake } of rows.slice(0, 1500)) {
       yield* Effect.forkChild(
-        overdue.track(key, { id: "t", at: wake, failures: 0, payload: { version: 1, data: null } }, Effect.never)
+        overdue.track(
+          key,
+          { id: "t", at: wake, failures: 0, payload: { version: 1, data: null } },
+          Effect.never,
+          () => []
+        )
       )
     }
     yield* TestClock.adjust("5 seconds")
     assert.strictEqual(count(), 10)
   }).pipe(Effect.provideService(CurrentRunner, node), Effect.provideService(Sharding.Sharding, sharding)))
+
+/** The call `start` sets `count` timers, each of which runs for `duration`. */
+const slowTimers = (count: number, duration: Duration.Input, options?: { readonly after: number }) => {
+  const entities = boxes({
+    start: (state) => Effect.replicateEffect(state.setTimer("work", options), count),
+    work: () => Effect.sleep(duration)
+  })
+  return ClusterTest.layer(entities, { shardingConfig: { shardsPerGroup: 2 } })
+}
+
+const problemsOf = <R>(sim: Simulation.Simulation<R>) =>
+  Effect.map(sim.on("n0", Status.use(({ get }) => get)), ({ problems }) => problems.map(({ kind }) => kind))
+
+for (const [kind, options] of [["without a time", undefined], ["with a time", { after: 1000 }]] as const) {
+  it.simulation(
+    `one slow timer ${kind} that runs again after a restart is no problem`,
+    { nodes: 1, layer: slowTimers(1, "90 seconds", options) },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.on("n0", call("a", "start"))
+      yield* sim.advance("10 seconds")
+      yield* sim.crash("n0")
+      yield* sim.start("n0")
+      yield* sim.advance("40 seconds")
+      assert.deepStrictEqual(yield* problemsOf(sim), [])
+    })
+  )
+
+  for (const duration of ["4300 millis", "90 seconds"] as const) {
+    it.simulation(
+      `a backlog of timers ${kind} is a problem, if each runs for ${duration}`,
+      { nodes: 1, layer: slowTimers(640, duration, options) },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", call("a", "start"))
+        yield* sim.advance("30 seconds")
+        assert.deepStrictEqual(yield* problemsOf(sim), ["TimersOverdue"])
+      })
+    )
+  }
+}

@@ -24,6 +24,7 @@ import * as Fiber from "effect/Fiber"
 import * as Schedule from "effect/Schedule"
 import * as Semaphore from "effect/Semaphore"
 import { lockError, lockTimes } from "../../locks.ts"
+import { makeWarnOnFailure } from "../../warnOnFailure.ts"
 import { poll } from "./polling.ts"
 import type { Times } from "./times.ts"
 
@@ -115,6 +116,7 @@ class Grants {
 export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"], times: Times) {
   const clock = yield* Clock.Clock
   const scope = yield* Effect.scope
+  const warnIfAcquireFails = makeWarnOnFailure("could not acquire shard locks. Check the database")
   const { expiration, interval } = lockTimes(yield* ShardingConfig)
   const now = () => monotonicMillis(clock)
 
@@ -205,10 +207,10 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       // Wait for the previous request here, where a timeout can still interrupt the call. Otherwise, requests would
       // pile up while the database stalls.
       yield* acquiring.withPermit(Effect.void)
-      yield* runDetached(acquiring.withPermit(request(address, asked))).pipe(
-        // Log the error instead of failing. Effect Cluster retries soon if `acquire` returns no locks, but waits for
+      yield* runDetached(acquiring.withPermit(warnIfAcquireFails(request(address, asked)))).pipe(
+        // Only log the error, and do not fail. Effect Cluster retries soon if `acquire` returns no locks, but waits for
         // 10 s if `acquire` fails.
-        Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
+        Effect.catch(() => Effect.void)
       )
       const acquired = asked.filter(holds)
       for (const grant of grants.of(acquired)) grant.isDelivered = true

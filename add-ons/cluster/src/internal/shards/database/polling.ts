@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
+import { makeWarnOnFailure } from "../../warnOnFailure.ts"
 
 /** Minimum time between two runs, in milliseconds. */
 const minPause = 100
@@ -12,10 +13,10 @@ const retryPause = 1000
 /** Runs `query` every `interval` milliseconds until the scope closes. Returns an effect that requests an early run. */
 export const poll = Effect.fnUntraced(function*<E>(query: Effect.Effect<void, E>, interval: number) {
   const earlyRun = yield* Latch.make()
+  const warnOnFailure = makeWarnOnFailure("a query of the runner storage has failed. Check the database")
   yield* Effect.gen(function*() {
     yield* earlyRun.close
-    const exit = yield* Effect.exit(query)
-    if (Exit.isFailure(exit)) yield* Effect.logDebug("a query of the runner storage has failed", exit.cause)
+    const exit = yield* Effect.exit(warnOnFailure(query))
     const pause = Exit.isSuccess(exit) ? interval : Math.min(interval, retryPause)
     yield* Effect.sleep(minPause)
     yield* Effect.timeoutOption(earlyRun.await, pause - minPause)
