@@ -7,8 +7,8 @@ import { assert, describe } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
-import { logFormattedTo } from "../../packages/core/test/support/logs.ts"
-import { assertEverywhere, loadSample, settle, threeNodes } from "../../tests/repository/recipes/support.ts"
+import { logFormattedTo } from "../../../packages/core/test/support/logs.ts"
+import { assertEverywhere, loadSample, settle, threeNodes } from "../../../tests/repository/recipes/support.ts"
 
 describe("List the running entities", async () => {
   // This list has the name and the schemas of the one in the sample, but is full much sooner.
