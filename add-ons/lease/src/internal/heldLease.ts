@@ -1,8 +1,8 @@
 /** Converts a lease to its public form, whose expiry is a time on the wall clock. */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import type * as Clock from "effect/Clock"
 import * as DateTime from "effect/DateTime"
 import type { HeldLease } from "../Lease.ts"
-import { monotonicMillis } from "./monotonicTime.ts"
 import type { Holding } from "./store/sessionLeases.ts"
 
 /** Returns the Unix time at which the monotonic clock was 0, in milliseconds. */

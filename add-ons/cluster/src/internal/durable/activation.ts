@@ -21,7 +21,7 @@
  * calls are then sent again.
  */
 import type { ActionObserver } from "@effect-gossip/core/AddOn"
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import type { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Deferred from "effect/Deferred"

@@ -15,7 +15,7 @@
  * After a failure, `retries` and `blocked` start again with batches of one job. If the whole store was down, each
  * success doubles the size of their batches. After a locked row, the batches of a lane stay small until it is empty.
  */
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -4,7 +4,7 @@
  * For example, all writes fail from second 0 on, and are repeated. From second 4 on, the status of the node shows the
  * problem `EntityStoreFails`. The problem ends when a write succeeds, or after 10 s without another attempt.
  */
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"

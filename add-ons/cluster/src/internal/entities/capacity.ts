@@ -5,9 +5,9 @@
  * would keep all other entities from starting. Here, the limit applies only to ordinary entities, which are not
  * durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable ones.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/Membership"
 import { Status } from "@effect-gossip/core/Status"
-import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import { MailboxFull } from "effect/cluster/ClusterError"
 import { CurrentAddress } from "effect/cluster/Entity"

@@ -12,7 +12,7 @@
  * `activation.ts` defines the terms _activation_ and _retire_. The flag `hasStarted` of an activation is false during
  * the first build of the handlers.
  */
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Envelope from "effect/cluster/Envelope"

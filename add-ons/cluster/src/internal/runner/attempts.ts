@@ -12,8 +12,8 @@
  * A **discarded** call has the option `discard`, so its caller waits for no reply. `../../README.md` defines the term
  * _mark_.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/Membership"
-import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import { AlreadyProcessingMessage } from "effect/cluster/ClusterError"
 import { Dynamic, Persisted, Uninterruptible } from "effect/cluster/ClusterSchema"

@@ -16,8 +16,8 @@
  *
  * The runner counts as dead if its uptime began after the call was sent, or if it does not answer.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
-import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"

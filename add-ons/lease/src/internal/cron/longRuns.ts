@@ -2,10 +2,10 @@
  * Warns about a run that lasts for a whole period of its schedule. The runs of a job never overlap, so such a run delays
  * the next one. A run that hangs stops the job in the whole cluster, because its node keeps the lease.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import { monotonicMillis } from "../monotonicTime.ts"
 
 /** The shortest time between two warnings about one job, in milliseconds. */
 const minInterval = 600_000

@@ -20,7 +20,7 @@
  * node that has only just become active (see `yieldWindow`) yields to an older rival: it stops taking and extending
  * leases. In all other cases, the node keeps its leases and logs a warning.
  */
-import { askInWaves } from "@effect-gossip/core/AddOn"
+import { askInWaves, monotonicMillis } from "@effect-gossip/core/AddOn"
 import type { Address } from "@effect-gossip/core/Address"
 import { Lifecycle } from "@effect-gossip/core/Lifecycle"
 import { type Answer, LocalNode } from "@effect-gossip/core/LocalNode"
@@ -29,7 +29,6 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
-import { monotonicMillis } from "../monotonicTime.ts"
 import type { StoreClient } from "../store/storeClient.ts"
 import { type Claim, claimName, claimOf, encodeClaim } from "./claim.ts"
 import { isActive, mustWait, type Obstacle, Rivals, type Self } from "./rivals.ts"

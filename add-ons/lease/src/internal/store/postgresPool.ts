@@ -11,10 +11,10 @@
  * `probeTimeout`, so an inspection starts. It evicts the idle connections to A, and opens a new connection, which leads
  * to B. The module now knows that there was a failover, and aborts the statements that still wait for A.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { SqlClient } from "effect/sql/SqlClient"
-import { monotonicMillis } from "../monotonicTime.ts"
 import { type CheckedOut, invalidate, watchConnections } from "./postgresCheckouts.ts"
 import { PrimaryTracker, type Role } from "./primaryTracker.ts"
 

@@ -15,7 +15,7 @@
  * A crash also raises the counters of the healthy timers that were running with the flag. `isolate` separates them from
  * the faulty timer.
  */
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import type { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

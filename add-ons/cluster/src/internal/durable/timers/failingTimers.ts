@@ -2,8 +2,8 @@
  * Tracks the timers that keep failing. Computes the pause before their next attempt, and reports the problem
  * `TimersFail` in the status of the node.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import type { Status } from "@effect-gossip/core/Status"
-import { monotonicMillis } from "@effect-gossip/lease/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { typeOf, unescape } from "../../names.ts"

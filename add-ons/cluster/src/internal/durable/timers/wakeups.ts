@@ -5,7 +5,7 @@
  * timers to the schedule directly. So a new timer does not wait for a poll, and polls can be rare. Each entity type has
  * its own schedule and limits, so that its backlog delays no other type.
  */
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import type { Sharding } from "effect/cluster/Sharding"

@@ -12,7 +12,7 @@
  * A slow `acquire` also continues in the background after its timeout. The next `acquire` returns the locks that it has
  * got.
  */
-import { monotonicMillis } from "@effect-gossip/lease/internal"
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import * as Clock from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"

@@ -9,10 +9,10 @@
  * recovery would free the locks at the first error or timeout. After one failed attempt to connect, it would also wait
  * for a third of `shardLockExpiration`.
  */
+import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/Membership"
 import { Readiness } from "@effect-gossip/core/Readiness"
 import { Status } from "@effect-gossip/core/Status"
-import { monotonicMillis } from "@effect-gossip/lease/internal"
 import * as Clock from "effect/Clock"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"

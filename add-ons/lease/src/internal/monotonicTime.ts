@@ -1,4 +1,0 @@
-import type { Clock } from "effect/Clock"
-
-/** Returns the time of the monotonic clock in milliseconds. */
-export const monotonicMillis = (clock: Clock): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
