@@ -1,4 +1,4 @@
-import { assert, describe, it } from "@effect/vitest"
+import { assert, describe, it, vi } from "@effect/vitest"
 import { bytesOf, Cluster, entriesIn, type Node } from "../cluster.ts"
 import { merged, separate, startWith } from "../deploys.ts"
 
@@ -51,4 +51,30 @@ describe("the stored rows of a version vector", () => {
     assert.includeDeepMembers(entriesIn(node.stored).map(([key]) => key), keys)
     assert.lengthOf(writersOf(node), 2)
   })
+})
+
+/** Counts the lookups in all `Map`s, as a measure of work that does not depend on the machine. */
+const countLookups = (work: () => void): number => {
+  const get = vi.spyOn(Map.prototype, "get")
+  try {
+    work()
+    return get.mock.calls.length
+  } finally {
+    get.mockRestore()
+  }
+}
+
+it("the work of a durable write does not grow with the number of former writers", () => {
+  const cluster = new Cluster(1, { isDurable: true }).open()
+  const counts = Array.from({ length: 60 }, (_, deploy) => {
+    const node = startWith(cluster, 0, cluster.nodes[0]!.stored)
+    const write = (key: string) => {
+      node.write(key, `${deploy}`)
+      cluster.advance(50)
+    }
+    write("first")
+    return countLookups(() => write("second"))
+  })
+  assert.strictEqual(cluster.nodes[0]!.collection.writes.committed.size, 60)
+  assert.isBelow(Math.min(...counts.slice(-3)), 1.5 * counts[0]!)
 })
