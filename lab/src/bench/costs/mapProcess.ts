@@ -6,13 +6,14 @@
 import { Membership, ReplicatedMap } from "@effect-gossip/core"
 import * as NodeGossip from "@effect-gossip/node/NodeGossip"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import { constVoid } from "effect/Function"
 import * as Layer from "effect/Layer"
 import * as ManagedRuntime from "effect/ManagedRuntime"
 import * as References from "effect/References"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
-import { liveHeapBytes } from "../../shared/usage.ts"
+import { cpuMillis, liveHeapBytes } from "../../shared/usage.ts"
 
 class Entries extends ReplicatedMap.Service<Entries>()("bench/Entries", { key: Schema.String, value: Schema.String }) {}
 
@@ -40,6 +41,27 @@ const write = (count: number, writers: number) =>
     return Effect.replicateEffect(writer, writers, { concurrency: "unbounded", discard: true })
   })
 
+/**
+ * Writes `count` new keys, one every 5 ms. Each write has its own fiber, as the requests to a server have, so a slow write
+ * does not lower the rate.
+ */
+const writeSteadily = (count: number, until: "Stored" | "Stable") =>
+  Entries.use(Effect.fnUntraced(function*(map) {
+    const writeOne = Effect.gen(function*() {
+      const version = yield* map.set(...entryAt(written++))
+      if (until === "Stable") yield* map.awaitStable(version, { timeout: "30 seconds" })
+    })
+    const startedAt = performance.now()
+    const writes = yield* Effect.forEach(
+      Array.from({ length: count }),
+      (_, index) =>
+        Effect.suspend(() =>
+          Effect.delay(Effect.forkChild(writeOne), Math.max(0, startedAt + 5 * index - performance.now()))
+        )
+    )
+    yield* Fiber.joinAll(writes)
+  }))
+
 const orders = {
   awaitMembers: (count: number) =>
     Membership.Membership.use(({ members }) => poll(members, ({ length }) => length === count)),
@@ -52,6 +74,9 @@ const orders = {
       const next = () => Array.from({ length: Math.min(250, count - written) }, () => entryAt(written++))
       return Effect.whileLoop({ while: () => written < count, body: () => setAll(next()), step: constVoid })
     }),
+  writeSteadily: (count: number) => writeSteadily(count, "Stored"),
+  writeSteadilyUntilStable: (count: number) => writeSteadily(count, "Stable"),
+  cpu: () => Effect.sync(cpuMillis),
   heap: () => Effect.sync(liveHeapBytes)
 }
 
