@@ -119,6 +119,13 @@ withCrdt(
 )
 
 withCrdt(
+  "refuses an add of two elements, instead of dropping the second",
+  Numbers,
+  (shared) =>
+    assertRefused(shared, (state, writer) => (Numbers.add as Unchecked)(state, writer, 1, 2), /Crdt\.sequence/)
+)
+
+withCrdt(
   "refuses an operation whose element the schema of the state rejects",
   Numbers,
   (shared) => assertRefused(shared, (state, writer) => ORSet(Schema.String).add(state, writer, "ann"), /cannot read/)
