@@ -106,6 +106,9 @@ it.simulation(
       Effect.gen(function*() {
         const { chat, online, users } = yield* services
         yield* Effect.forEach(["hello", "bye"], chat.publish)
+        const rpcHandler: (payload: string, options: { readonly requestId: number }) => Effect.Effect<void, Error> =
+          chat.publish
+        yield* rpcHandler("hello", { requestId: 1 })
         yield* Effect.forEach([new Map([["k", "new"]])], online.setAll)
         const handlers = { onMessage: ignore, onGap: ignore }
         yield* chat.listen(handlers)
