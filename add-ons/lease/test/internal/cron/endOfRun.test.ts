@@ -1,4 +1,6 @@
 /** When a failed run is repeated, and when a long run gets a warning. */
+import * as Gossip from "@effect-gossip/core/Gossip"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -38,6 +40,59 @@ function* restartDuringRun(sim: Simulation.Simulation<Lease.Lease>) {
   yield* sim.start("n0")
   yield* sim.advance("20 seconds")
 }
+
+/** Builds a further application on the current node, and closes it at once. */
+const startAndStop = <E, R>(application: Layer.Layer<never, E, R>) =>
+  Effect.flatMap(
+    Readiness,
+    (readiness) => Effect.scoped(Layer.build(Gossip.provideNode(application, Layer.succeed(Readiness, readiness))))
+  )
+
+describe("a run that fails while an application", () => {
+  const declined = Effect.fail("card declined")
+
+  it.each([
+    ["builds", Layer.effectDiscard(Effect.sleep("100 seconds"))],
+    ["closes", Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("100 seconds")))]
+  ])("%s its layers for a long time does not delay the next runs", (_, application) => {
+    const { attempts } = run("*/10 * * * * *", declined, function*(sim) {
+      yield* sim.on("n0", Effect.forkScoped(startAndStop(application)))
+      yield* sim.advance("120500 millis")
+    })
+    assert.isAtLeast(attempts, 12)
+  })
+
+  it("builds its layers is not repeated if that build succeeds", () => {
+    const { attempts, count } = run(once, declined, function*(sim) {
+      yield* sim.on("n0", startAndStop(Layer.effectDiscard(Effect.sleep("15 seconds"))))
+      yield* restartDuringRun(sim)
+    })
+    assert.deepStrictEqual([attempts, count("card declined")], [1, 1])
+  })
+
+  it.each([
+    ["fails", Effect.delay(Effect.fail("the port is taken"), "11 seconds")],
+    ["is interrupted", Effect.never]
+  ])("closes its layers is repeated if its build %s", (_, lastStep) => {
+    let attempts = 0
+    const work = Effect.andThen(Effect.sync(() => attempts++), Effect.delay(declined, "2 seconds"))
+    const Job = Layer.effectDiscard(Effect.gen(function*() {
+      yield* Effect.forkScoped(Lease.cron("invoices", once, work))
+      yield* Effect.addFinalizer(() => Effect.sleep("3 seconds"))
+    }))
+    const application = Layer.provide(Layer.effectDiscard(lastStep), Job)
+    Simulation.runSync(
+      { nodes: 1, layer: LeaseTest.layer(), minimumLogLevel: "None" },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.on("n0", Effect.exit(Effect.timeout(startAndStop(application), "11500 millis")))
+          yield* sim.on("n0", Layer.build(Job))
+          yield* sim.advance("20 seconds")
+        })
+    )
+    assert.strictEqual(attempts, 2)
+  })
+})
 
 describe("a run", () => {
   it("that succeeds while the layers close is not repeated", () => {
