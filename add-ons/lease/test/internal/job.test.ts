@@ -107,6 +107,14 @@ describe.each(Object.entries(ways))("a job of %s", (_, repeat) => {
     yield* sim.on("n0", Fiber.interrupt(job))
     assert.include(log.join(), "planted")
   }, true)
+
+  test("has the defect of a finalizer logged, if it has also failed with an UnknownError", function*(sim, { log }) {
+    const finalizer = Effect.addFinalizer(() => Effect.delay(Effect.die(new Error("planted")), "8 seconds"))
+    const job = yield* start(sim, Effect.andThen(finalizer, Effect.orDie(Effect.try(() => JSON.parse("{")))))
+    yield* sim.advance("15 seconds")
+    yield* sim.on("n0", Fiber.interrupt(job))
+    assert.include(log.join(), "planted")
+  }, true)
 })
 
 test("a lock can use a resource that was opened before it, and leaves it open", function*(sim) {
