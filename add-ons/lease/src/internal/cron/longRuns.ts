@@ -10,10 +10,10 @@ import * as Fiber from "effect/Fiber"
 /** The shortest time between two warnings about one job, in milliseconds. */
 const minInterval = 600_000
 
-/** Runs an attempt, and warns if it lasts for `period` milliseconds. */
+/** Runs an attempt, and warns if it lasts for at least `period` milliseconds. */
 export type WatchRun = <A, E, R>(period: number, attempt: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
-/** Returns the function that watches the runs of the job `name` at the node `node`. */
+/** Returns the function that watches the runs of one job. `node` and `name` appear only in the log. */
 export const makeWatch = Effect.fnUntraced(function*(node: string, name: string): Effect.fn.Return<WatchRun> {
   const clock = yield* Clock.Clock
   let warnedAt = -Infinity
@@ -30,7 +30,7 @@ export const makeWatch = Effect.fnUntraced(function*(node: string, name: string)
       return Effect.annotateLogs(Effect.logWarning(text), { node })
     })
 
-  /** Sleeps until the next warning is due, so that a run which hangs is reported again and again. */
+  /** Sleeps until the next warning is due, which needs both a whole period of this run and `minInterval` since the last warning. */
   const sleepUntilDue = (period: number, startedAt: number) =>
     Effect.suspend(() => {
       const due = Math.max(startedAt + period, warnedAt + minInterval)

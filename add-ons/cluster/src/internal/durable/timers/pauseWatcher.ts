@@ -1,15 +1,15 @@
 /**
- * Tells a timer that computes from a timer that waits.
+ * Finds out whether a timer that is not running at the moment still computes, or waits for something.
  *
- * Effect **pauses** a fiber after 2,048 steps, so that other work can run, such as the renewal of a lease. For other
- * fibers, this looks like a wait. But a timer gives up the mutex of its entity when it waits, and must keep it during a
- * pause. Otherwise, a call could come between any read and update of the timer.
+ * Effect **pauses** a fiber after 2,048 steps, so that other work can run, such as the renewal of a lease. From the
+ * outside, a pause looks like a wait, but the two need different handling. A timer that waits gives up the mutex of its entity.
+ * A timer that is paused must keep the mutex, because a call could otherwise change the state between the timer's read and its update.
  */
 import * as Context from "effect/Context"
 import type { Fiber } from "effect/Fiber"
 import { Scheduler, type SchedulerDispatcher } from "effect/Scheduler"
 
-/** A scheduler that leaves all decisions to another one, and counts the fibers that it has paused. */
+/** A scheduler that leaves all decisions to the `original` scheduler, and counts the fibers that are paused. */
 export class PauseWatcher implements Scheduler {
   readonly original: Scheduler
   readonly executionMode: Scheduler["executionMode"]
