@@ -4,7 +4,7 @@ import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { SqliteClient } from "@effect/sql-sqlite-node"
 import { assert, describe, expectTypeOf, it, vi } from "@effect/vitest"
 import { Context, Effect, Layer, Option, Redacted } from "effect"
-import { SqlClient } from "effect/sql/SqlClient"
+import { SqlClient, TransactionConnection } from "effect/sql/SqlClient"
 import * as Fs from "node:fs"
 import { inspect } from "node:util"
 import { refusal, start, temporaryDirectory } from "../../../../../packages/node/test/nodes.ts"
@@ -176,4 +176,27 @@ describe("a mistake around the URL fails the start, and the error hides the pass
         assert.notInclude(inspect(error, { depth: null }), password)
       }))
   }
+})
+
+describe("a lease store that opens inside a transaction of the application", () => {
+  // Under tsx in a CommonJS project, the node's client can have the same number as that of the application. This
+  // context has a transaction for each number, and any statement in such a transaction dies.
+  const transactions = Context.mergeAll(
+    ...Array.from({ length: 1000 }, (_, id) => Context.make(TransactionConnection(id), [{} as never, 0]))
+  )
+  const openLeases = Effect.fnUntraced(function*(options?: LeaseNode.Options) {
+    const { context } = yield* start(Node(options))
+    return yield* Effect.provideContext(Layer.build(Lease.layer()), Context.merge(context, transactions))
+  })
+
+  it.live("uses its own connection to the file of a local cluster", () =>
+    Effect.gen(function*() {
+      assert.isEmpty(yield* Context.get(yield* openLeases(), Lease.Lease).held)
+    }))
+
+  it.live("checks its own connection to PostgreSQL", () =>
+    Effect.gen(function*() {
+      const error = yield* Effect.flip(openLeases({ databaseUrl: unreachable, seeds: ["127.0.0.1:1"] }))
+      assert.include(error.message, "cannot connect to PostgreSQL")
+    }))
 })
