@@ -138,7 +138,7 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
         })
         return [
           event(52_000 - member * 7000 % 19_000, "Joined", "has joined"),
-          ...status === "Alive" ? [] : [event(14_000, "Suspected", "is suspected")],
+          ...status === "Alive" || status === "Left" ? [] : [event(14_000, "Suspected", "is suspected")],
           ...status === "Dead" ? [event(9000, "Died", "is dead")] : []
         ]
       }).sort((a, b) => a.at - b.at),
@@ -201,6 +201,11 @@ export const overviews = {
         stalls: [{ at: start - 20_000, millis: 2400 }],
         notReady: [{ name: "Carts", reason: "the first sync has not finished" }]
       }
+  }),
+  departures: cluster({
+    size: 4,
+    unresponsive: [2, 3],
+    sees: (_, member) => member === 2 ? "Left" : member === 3 ? "Dead" : "Alive"
   }),
   split: cluster({
     size: 5,

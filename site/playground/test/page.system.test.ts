@@ -82,6 +82,7 @@ describe.runIf(hasBrowser)("the playground", () => {
       visit("nodes=20&k=1&steps=0.publish.0", async (page) => {
         await button(page, "4×").click()
         await page.getByText("The missed nodes are the residue.").waitFor()
+        assert.match(await page.locator(".residue").innerText(), /theory expects \d\.\d missed nodes on average/)
         const missed = await page.getByRole("button", { name: "(missed)" }).count()
         assert.strictEqual(await figure(page, "Reached"), `${20 - missed} of 20`)
         await button(page, "Repair with anti-entropy").click()
