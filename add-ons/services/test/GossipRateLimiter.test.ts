@@ -195,4 +195,7 @@ it.simulation("negative tokens fail, and give nothing back", { nodes: 2, layer }
       assert.include((yield* Effect.flip(take(-3))).message, "has no refund")
       assert.strictEqual((yield* take(0)).remaining, 0)
     }
+    const refund = { key: "ada", tokens: -1, fallbackLimit: 5, fallbackWindow: Duration.minutes(1) }
+    const adaptive = RateLimiter.RateLimiterStore.use((store) => store.adaptiveConsume(refund))
+    assert.include((yield* Effect.flip(sim.on("n0", adaptive))).message, "has no refund")
   }))

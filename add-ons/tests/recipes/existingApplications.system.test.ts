@@ -36,7 +36,7 @@ it.live("an open event stream does not block the shutdown", () =>
 
     const server = yield* start(`${folder}/server.ts`, [], yield* makeCluster)
     const [url] = yield* server.wrote(/http:\/\/127\.0\.0\.1:\d+/)
-    const response = yield* Effect.promise(() => fetch(`${url}/room`))
+    const response = yield* Effect.timeout(Effect.promise(() => fetch(`${url}/room`)), "20 seconds")
     assert.strictEqual(response.headers.get("content-type"), "text/event-stream")
     yield* server.signal("SIGTERM")
     assert.strictEqual(yield* Effect.timeout(server.ended, "20 seconds"), 0)
