@@ -96,6 +96,17 @@ describe("Dashboard", () => {
       assert.deepStrictEqual([response.status, yield* Effect.promise(() => response.text())], [503, "no node"])
     }))
 
+  it.effect("releases the resources of its source after each run", () =>
+    Effect.gen(function*() {
+      let released = 0
+      const acquire = Effect.addFinalizer(() => Effect.sync(() => released++))
+      const source = { overview: Effect.andThen(acquire, overview), measure: acquire }
+      const send = yield* clientOf(Dashboard.layerFrom(source, { token }))
+      yield* send("/dashboard/api/overview")
+      yield* send("/dashboard/api/propagation", { method: "POST" })
+      assert.strictEqual(released, 2)
+    }))
+
   it("shows all members from one node, with the measurement that a page has requested", async () => {
     const response = Simulation.runSync({ nodes: 3 }, (sim) =>
       Effect.andThen(
