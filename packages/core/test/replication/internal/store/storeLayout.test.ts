@@ -1,4 +1,10 @@
 import { assert, describe, it, vi } from "@effect/vitest"
+import { mix } from "../../../../src/internal/numbers/hash.ts"
+import { atMillis, zero } from "../../../../src/replication/internal/clock/timestamp.ts"
+import { unpackMetadata } from "../../../../src/replication/internal/collection/encoding.ts"
+import { Persistence } from "../../../../src/replication/internal/store/persistence.ts"
+import { type KeyedRecord, StoreLayout } from "../../../../src/replication/internal/store/storeLayout.ts"
+import { maxReplicas, replicaId, VersionVector } from "../../../../src/replication/internal/versions/versionVector.ts"
 import { bytesOf, Cluster, entriesIn, type Node } from "../cluster.ts"
 import { merged, separate, startWith } from "../deploys.ts"
 
@@ -51,6 +57,43 @@ describe("the stored rows of a version vector", () => {
     assert.includeDeepMembers(entriesIn(node.stored).map(([key]) => key), keys)
     assert.lengthOf(writersOf(node), 2)
   })
+})
+
+it.for([8, maxReplicas + 8])("each commit stores the vector as it was when the commit began (%i writers)", (count) => {
+  let draws = 0
+  const below = (bound: number) => mix(count, draws++) % bound
+  const writers = Array.from({ length: count }, (_, index) => replicaId("node", index))
+  const versions = new VersionVector()
+  versions.raiseAll(writers.map((replica, index) => ({ replica, ...atMillis(1 + index) })))
+  // Change only the oldest rows, because the vector trims and prunes those.
+  const change = (round: number) => {
+    for (let step = 0; step < 6; step++) {
+      if (below(20) === 0) versions.pruneUpTo(atMillis(round))
+      else versions.raise(writers[below(Math.min(count, 40))]!, atMillis(round + below(30)))
+    }
+  }
+  const committed = new VersionVector()
+  const persistence = new Persistence((raised) => committed.merge(raised))
+  const metadata = { isMap: true, watermark: zero, clock: zero, replica: writers[0]!, versions }
+  const records = new Map<string, KeyedRecord>()
+
+  for (let round = 1; round <= 20; round++) {
+    change(round)
+    const expected = versions.clone()
+    const committedBefore = committed.hash
+    const commit = persistence.next(() => undefined, metadata)
+    change(round)
+    assert.strictEqual(committed.hash, committedBefore)
+    for (const put of commit.puts) records.set(put[0].join(), put)
+    for (const key of commit.removes) records.delete(key.join())
+    commit.done({ _tag: "Stored" })
+
+    const layout = new StoreLayout()
+    assert.isEmpty([...layout.read(records.values())])
+    const stored = unpackMetadata(commit.metadata)!.versions
+    layout.addRowsTo(stored)
+    assert.deepStrictEqual([committed.hash, stored.hash, records.size], [expected.hash, expected.hash, expected.size])
+  }
 })
 
 /** Counts the lookups in all `Map`s, as a measure of work that does not depend on the machine. */
