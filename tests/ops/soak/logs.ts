@@ -19,8 +19,8 @@ export interface Split {
   readonly until: number
 }
 
-/** For this many milliseconds after a split, a node may still pass on a death from the split. */
-const timeToHeal = 30_000
+/** For this many milliseconds after a split, a node may still pass on a death from the split, or lack a write. */
+export const timeToHeal = 30_000
 
 const day = 86_400_000
 

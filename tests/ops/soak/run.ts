@@ -14,11 +14,11 @@
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Clock, Console, Effect, Fiber, Schedule } from "effect"
+import { Cause, Clock, Console, Effect, Fiber, Schedule } from "effect"
 import { OpsFailed } from "../machines.ts"
 import { makeFleet } from "./fleet.ts"
 import { makeLinks } from "./links.ts"
-import { checkDeaths, type Split } from "./logs.ts"
+import { checkDeaths, type Split, timeToHeal } from "./logs.ts"
 import * as Report from "./report.ts"
 import { type Sample, takeSample } from "./usage.ts"
 
@@ -88,15 +88,16 @@ const program = Effect.gen(function*() {
         yield* nextFault("Whole")
       }
       yield* split(end)
-      yield* waitUntil(end)
+      // Count from the end of the split, which is late if the killed process has returned slowly.
+      yield* Effect.sleep(timeToHeal)
       yield* check
     }
   })
 
-  // Write the report also if a process does not start or stop, because its logs then show why.
-  yield* Effect.catch(
+  // Write the report also if a process crashes, or does not start or stop, because its logs then show why.
+  yield* Effect.catchCause(
     Effect.raceFirst(schedule, Fiber.join(sampling)),
-    ({ message }) => Effect.sync(() => problems.push(message))
+    (cause) => Effect.sync(() => problems.push(Cause.pretty(cause)))
   )
   yield* Fiber.interruptAll([load, sampling])
   yield* Report.write({
