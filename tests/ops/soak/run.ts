@@ -7,7 +7,7 @@
  * ```text
  *  1:00, 3:00 … 17:00   One of the other processes is killed, or replaced by one with an empty disk, in turn.
  *  17:50                The network splits into two and three machines.
- *  19:00                One process is killed, and returns with its disk.
+ *  19:00                A process on the smaller side is killed, and returns with its disk.
  *  19:30                The network heals.
  *  20:00                The run checks each link at each process, and the deaths in the logs.
  * ```
@@ -51,22 +51,22 @@ const program = Effect.gen(function*() {
 
   let faults = 0
   /** Kills or replaces the next process. Over eight faults, each of the four machines gets both kinds. */
-  const nextFault = Effect.fnUntraced(function*(network: "Whole" | "Split") {
+  const nextFault = Effect.gen(function*() {
     const machine = 1 + Math.floor(faults / 2) % 4
-    const isKill = network === "Split" || faults % 2 === 0
+    const isKill = faults % 2 === 0
     faults++
     yield* say(yield* isKill ? fleet.killAndRestart(machine) : fleet.replace(machine))
   })
 
   const split = Effect.fnUntraced(function*(endOfCycle: number) {
     // The staying process is on the smaller side in every second split.
-    const side = splits.length % 2 === 0 ? [0, 1] : [3, 4]
+    const side = splits.length % 2 === 0 ? [0, 1] as const : [3, 4] as const
     yield* waitUntil(endOfCycle - 130 / 60)
     const from = yield* Clock.currentTimeMillis
     yield* fleet.split(side)
     yield* say(`split the machines ${side.join(" and ")} from the others`)
     yield* waitUntil(endOfCycle - 1)
-    yield* nextFault("Split")
+    yield* say(yield* fleet.killAndRestart(side[1]))
     yield* waitUntil(endOfCycle - 0.5)
     yield* fleet.heal
     splits.push({ from, until: yield* Clock.currentTimeMillis })
@@ -85,7 +85,7 @@ const program = Effect.gen(function*() {
       const end = start + cycleMinutes
       for (let minute = start + 1; minute < end - 1; minute += 2) {
         yield* waitUntil(minute)
-        yield* nextFault("Whole")
+        yield* nextFault
       }
       yield* split(end)
       // Count from the end of the split, which is late if the killed process has returned slowly.
