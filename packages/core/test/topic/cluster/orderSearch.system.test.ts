@@ -5,7 +5,7 @@ import { search } from "./orderSearch.ts"
 
 // These seeds give brief faults, a stop during an outage, a busy node, and a jumping clock. The run between zones has
 // harsh faults.
-it.each([8, 11, 64, 33])(
+it.each([8, 11, 38, 33])(
   "no message is reordered, repeated or silently lost, apart from the documented losses, with seed %i",
   (seed) => {
     assert.isUndefined(search(seed))
@@ -20,7 +20,7 @@ it("the search finds that no batch is held back", () => {
 })
 
 it("the search finds that a busy node pauses anti-entropy for ever", { tags: "pinned-seed" }, () => {
-  const found = Plant.during(bugs["a busy node pauses anti-entropy for ever"], () => search(64))
+  const found = Plant.during(bugs["a busy node pauses anti-entropy for ever"], () => search(38))
   assert.include(found ?? "nothing", "silent loss")
 })
 
