@@ -153,3 +153,33 @@ describe("the warning about a long run", () => {
     (_, work) => assert.deepStrictEqual([warningsWithin(615, work), warningsWithin(640, work)], [1, 2])
   )
 })
+
+it("a run that fails during a stop waits, also if it is the repeat of a run from a former schedule", () => {
+  let attempts = 0
+  const failSoon = Effect.andThen(Effect.sync(() => attempts++), Effect.delay(Effect.fail("closed"), "10 millis"))
+  const SlowToStop = Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("15 seconds")))
+  Simulation.runSync({ nodes: 1, layer: LeaseTest.layer() }, (sim) =>
+    Effect.gen(function*() {
+      // Leave the run for the second 10 unfinished, until the new schedule has missed its time too.
+      yield* sim.on("n0", Effect.timeoutOption(Lease.cron("invoices", once, Effect.never), "12 seconds"))
+      yield* sim.advance("20 seconds")
+      const OtherApplication = Gossip.provideNode(SlowToStop, Layer.effect(Readiness, Readiness))
+      yield* sim.on("n0", Effect.forkScoped(Effect.provide(Effect.void, OtherApplication)))
+      yield* sim.on("n0", Effect.forkScoped(Lease.cron("invoices", "20 0 0 * * *", failSoon)))
+      yield* sim.advance("10 seconds")
+      assert.strictEqual(attempts, 1)
+    }))
+})
+
+it("a run that fails by itself is not repeated after a restart, although the build never ends", () => {
+  let attempts = 0
+  const job = Lease.cron("invoices", once, Effect.andThen(Effect.sync(() => attempts++), Effect.fail("card declined")))
+  const Application = Gossip.provideNode(Layer.effectDiscard(job), Layer.effect(Readiness, Readiness))
+  Simulation.runSync({ nodes: 1, layer: LeaseTest.layer() }, (sim) =>
+    Effect.gen(function*() {
+      for (const duration of ["80 seconds", "10 seconds"] as const) {
+        yield* sim.on("n0", Effect.timeoutOption(Layer.launch(Application), duration))
+      }
+      assert.strictEqual(attempts, 1)
+    }))
+})
