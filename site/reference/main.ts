@@ -18,8 +18,12 @@ const out = path.join(root, "site/build/reference")
 /** Category of exports without the tag `@category`. */
 const defaultCategory = "other"
 
-/** The content of opaque services and CRDTs, and a type that only words the errors of the compiler. */
+/**
+ * The part of `Readiness` that a build needs, the content of opaque services and CRDTs, and a type that only words the
+ * errors of the compiler.
+ */
 const unlisted = [
+  "applicationBuild.ts:Conditions",
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
   "dotStore.ts:Child",
