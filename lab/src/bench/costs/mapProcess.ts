@@ -36,7 +36,8 @@ const poll = <A, E, R>(read: Effect.Effect<A, E, R>, until: (value: A) => boolea
 const write = (count: number, writers: number) =>
   Entries.use((map) => {
     const writer = Effect.gen(function*() {
-      while (written < count) yield* map.set(...entryAt(written++))
+      // The package `promises` passes these options with each write, so they must cost nothing.
+      while (written < count) yield* map.set(...entryAt(written++), { timeToLive: undefined })
     })
     return Effect.replicateEffect(writer, writers, { concurrency: "unbounded", discard: true })
   })
