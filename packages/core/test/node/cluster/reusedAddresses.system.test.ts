@@ -1,12 +1,16 @@
 import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import * as Heartbeat from "@effect-gossip/core/Heartbeat"
 import { isLive, Membership } from "@effect-gossip/core/Membership"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import { Status } from "@effect-gossip/core/Status"
 import * as Swim from "@effect-gossip/core/Swim"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
+import { layerKeyFile, newKey, oldKey } from "../../transport/internal/sealing/sealing.ts"
 
 class Routes extends ReplicatedMap.Service<Routes>()("Routes", { key: Schema.String, value: Schema.String }) {}
 
@@ -115,5 +119,101 @@ describe("nodes of another cluster", () => {
       (sim) => sim.on("a", Effect.flatMap(Membership, ({ join }) => Effect.flip(join([sim.nodes[1]!.address]))))
     )
     assert.include(problem.message, "it belongs to the cluster \"green\", and this node to \"blue\"")
+  })
+})
+
+const detectors = {
+  Swim: Swim.layer(),
+  Heartbeat: Heartbeat.layer(),
+  ClusterBus: ClusterBus.layer({ nodeTimeout: "2 seconds" })
+}
+
+/** Returns the problems about different settings that any running node reports, such as "a: WrongKey". */
+const mismatches = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+  const found: Array<string> = []
+  for (const name of sim.running()) {
+    const { problems } = yield* sim.peek(name, Status.use((status) => status.get))
+    for (const { kind } of problems) if (kind.startsWith("Wrong")) found.push(`${name}: ${kind}`)
+  }
+  return found
+})
+
+describe.each(Object.entries(detectors))("with %s", (_, detector) => {
+  it.for(["key", "name"])(
+    "a cluster with another %s has no lasting problem at the address of a crashed member",
+    (difference) => {
+      const isForeign = (name: string, setting: string) => name === "z" && difference === setting
+      Simulation.runSync(
+        {
+          nodes: ["a", "b", "c", "z"],
+          start: false,
+          gossip: ({ name }) => ({
+            cluster: isForeign(name, "name") ? "billing" : "shop",
+            seeds: [name < "z" ? "a" : "z"]
+          }),
+          parts: ({ name }) => Layer.merge(detector, layerKeyFile(() => isForeign(name, "key") ? newKey : oldKey))
+        },
+        Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+          for (const name of ["a", "b", "c"]) yield* sim.start(name)
+          yield* sim.advance("5 seconds")
+          yield* sim.crash("c")
+          yield* sim.start("z", { address: sim.nodes[2]!.address })
+          yield* sim.advance("4 minutes")
+          for (let sample = 0; sample < 6; sample++) {
+            yield* sim.advance("30 seconds")
+            assert.deepStrictEqual(yield* mismatches(sim), [])
+          }
+        })
+      )
+    }
+  )
+
+  // These are the steps of "After a leak" in `docs/security.md`.
+  it.for(["runs", "has left"])("a wrong key is reported until each node has the new key, if the seed %s", (seed) => {
+    const files: Record<string, string> = {}
+    Simulation.runSync(
+      {
+        nodes: 5,
+        gossip: { seeds: ["n0"] },
+        parts: ({ name }) => Layer.merge(detector, layerKeyFile(() => files[name] ?? oldKey))
+      },
+      Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+        yield* sim.until(sim.isAgreed, { atMost: "30 seconds" })
+        if (seed === "has left") yield* sim.stop("n0")
+        for (const name of ["n1", "n2"]) files[name] = newKey
+        yield* sim.advance("5 minutes")
+        yield* sim.until(Effect.map(mismatches(sim), (found) => found.length > 0), { atMost: "2 minutes", every: 5000 })
+        for (const { name } of sim.nodes) files[name] = newKey
+        yield* sim.until(sim.isAgreed, { atMost: "10 minutes", every: "1 second" })
+      })
+    )
+  })
+
+  it("two clusters with one name stay apart if a node restarts with the reused address on its disk", () => {
+    Simulation.runSync(
+      {
+        nodes: ["a", "b", "c", "x", "z"],
+        parts: Layer.merge(detector, ReplicaStore.layerKeyValueStore()),
+        layer: Routes.layer,
+        gossip: ({ name }) => ({ seeds: [name < "x" ? "a" : "x"] }),
+        start: false
+      },
+      Effect.fnUntraced(function*(sim) {
+        for (const name of ["a", "b", "c", "x"]) yield* sim.start(name)
+        yield* sim.advance("15 seconds")
+        yield* sim.on("a", Routes.use((routes) => routes.set("primary", "first cluster")))
+        yield* sim.crash("c")
+        yield* sim.advance("30 seconds")
+        yield* sim.start("z", { address: sim.nodes[2]!.address })
+        // Without its seed, the restarted node has only the addresses on its disk.
+        yield* sim.partition(["a"])
+        yield* sim.stop("b")
+        yield* sim.start("b", { id: "b2" })
+        yield* sim.advance("10 seconds")
+        yield* sim.heal
+        yield* sim.advance("90 seconds")
+        assert.deepStrictEqual(yield* sim.peek("x", Routes.use((routes) => routes.entries)), [])
+      })
+    )
   })
 })
