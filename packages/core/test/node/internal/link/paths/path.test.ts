@@ -2,6 +2,7 @@
 import { assert, describe, it } from "vitest"
 import type { Address } from "../../../../../src/Address.ts"
 import { Timers } from "../../../../../src/internal/time/timers.ts"
+import type { Carrier } from "../../../../../src/node/internal/link/host.ts"
 import { checkTime, Observation, validity } from "../../../../../src/node/internal/link/paths/check.ts"
 import {
   baseMtu,
@@ -36,7 +37,7 @@ class Fixture {
   readonly #listeners: Array<OnAck> = []
   readonly #timers = new Timers<() => void>()
 
-  constructor(isChannel = false) {
+  constructor(carrier: Carrier = "Udp") {
     const now = () => this.now
     this.path = new Path({
       context: {
@@ -52,7 +53,7 @@ class Fixture {
         }
       },
       maxDatagramSize: fullSize,
-      isChannel,
+      carrier,
       lateAck: this.lateAck,
       recentWarning: this.recentWarning,
       nameOf: () => this.isMember ? "n1" : undefined,
@@ -506,9 +507,17 @@ describe("a path warns", () => {
     assert.include(fixture.logs[0], `gets to ${peer} and back`)
   })
 
+  it("of blocked TCP, and not of UDP, if the transport is TLS", () => {
+    const fixture = new Fixture("Tls")
+    tcpFallbackAndIdle(fixture)
+    assert.strictEqual(fixture.diagnosis?.kind, "BlockedTcp")
+    assert.include(fixture.logs[0], "Open TCP port 7946 in both directions")
+    assert.notMatch(fixture.logs[0]!, /UDP|datagram/)
+  })
+
   it("without a word about ports or the MTU if the transport is a channel", () => {
     for (const history of [tcpFallbackAndIdle, reportedLimit]) {
-      const fixture = new Fixture(true)
+      const fixture = new Fixture("Channel")
       history(fixture)
       assert.include(fixture.logs[0], "channel")
       assert.notMatch(fixture.logs[0]!, /UDP|MTU/)

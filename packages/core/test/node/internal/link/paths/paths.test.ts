@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Address from "../../../../../src/Address.ts"
 import { AmplificationLimits } from "../../../../../src/node/internal/link/amplification.ts"
+import type { Carrier } from "../../../../../src/node/internal/link/host.ts"
 import { smallerSize } from "../../../../../src/node/internal/link/paths/path.ts"
 import { Paths } from "../../../../../src/node/internal/link/paths/paths.ts"
 import { Harness } from "../../../../support/harness.ts"
@@ -28,12 +29,12 @@ class Network {
   readonly context = new Harness({ address: here })
   readonly paths: Paths
 
-  constructor({ isChannel = false } = {}) {
+  constructor(carrier: Carrier = "Udp") {
     const nameOf = (at: Address.Address) => at === peer ? at : undefined
     this.paths = new Paths({
       context: this.context,
       maxDatagramSize: maxSize,
-      isChannel,
+      carrier,
       members: { get: () => undefined },
       limits: new AmplificationLimits(),
       nameOf,
@@ -184,7 +185,7 @@ describe("Paths", () => {
   })
 
   it("blames the channel, and no UDP port, if a channel carries no datagrams", () => {
-    const network = new Network({ isChannel: true })
+    const network = new Network("Channel")
     network.mtu = 0
     network.silence()
     network.sendOverConnection()

@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { constVoid } from "effect/Function"
 import * as Address from "../../../../../src/Address.ts"
+import type { Carrier } from "../../../../../src/node/internal/link/host.ts"
 import { Probes } from "../../../../../src/node/internal/link/paths/probes.ts"
 import { StalledConnections } from "../../../../../src/node/internal/link/paths/stalledConnections.ts"
 import { generator } from "../../../../support/generator.ts"
@@ -12,7 +13,7 @@ const member = { id: "n1", address: Address.fromStringUnsafe("10.0.0.2:7946") }
  *
  * @param step the process runs only once in this many milliseconds, and stands still in between
  */
-const warningAt = (step: number, isChannel = false): string | undefined => {
+const warningAt = (step: number, carrier: Carrier = "Udp"): string | undefined => {
   let now = 0
   let warning: string | undefined
   let timers: Array<{ readonly at: number; readonly action: () => void }> = []
@@ -36,7 +37,7 @@ const warningAt = (step: number, isChannel = false): string | undefined => {
     probes,
     members: { get: () => member },
     addresses: { usesObservedAddress: () => false },
-    isChannel
+    carrier
   })
   for (; now < 60_000; now += step) {
     connections.onConnectionFailed(member, { wasOpen: false, problem: "it has not answered for 10 s" })
@@ -57,6 +58,6 @@ describe("connections that keep failing", () => {
   })
 
   it("cause a warning that speaks of no port if the transport is a channel", () => {
-    assert.match(warningAt(100, true)!, /may not arrive\. Check that the channel [^.]*$/)
+    assert.match(warningAt(100, "Channel")!, /may not arrive\. Check that the channel [^.]*$/)
   })
 })
