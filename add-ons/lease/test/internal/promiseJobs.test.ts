@@ -11,9 +11,9 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
 import * as ManagedRuntime from "effect/ManagedRuntime"
 import * as TestClock from "effect/testing/TestClock"
-import { logTo } from "../../../../packages/core/test/support/logs.ts"
 
 /** Advances the clock in small steps, so that promises can settle in between. */
 const advance = Effect.fnUntraced(function*(millis: number) {
@@ -26,6 +26,11 @@ const startNodes = Effect.gen(function*() {
   const network = yield* Layer.build(MemoryTransport.layerNetwork)
   const clock = yield* Clock.Clock
   const errors: Array<string> = []
+  const warnings: Array<string> = []
+  const logger = Logger.make(({ cause, logLevel, message }) => {
+    if (logLevel === "Error") errors.push(String(message))
+    if (logLevel === "Warn") warnings.push(`${message}: ${Cause.pretty(cause)}`)
+  })
   const start = Effect.fnUntraced(function*(index: number) {
     const link = Latch.makeUnsafe(true)
     const compareAndSet: typeof store.compareAndSet = (...args) => link.whenOpen(store.compareAndSet(...args))
@@ -35,14 +40,14 @@ const startNodes = Effect.gen(function*() {
         Layer.provide([Swim.layer(), Layer.succeed(LeaseStore.LeaseStore, { ...store, compareAndSet })]),
         Layer.provide(MemoryTransport.layer({ address: Address.fromStringUnsafe(`127.0.0.${index}:7946`) })),
         Layer.provide(Layer.succeedContext(network)),
-        Layer.provideMerge(Layer.merge(Layer.succeed(Clock.Clock, clock), logTo(errors, "Error")))
+        Layer.provideMerge(Layer.merge(Layer.succeed(Clock.Clock, clock), Logger.layer([logger])))
       )
     )
     yield* Effect.addFinalizer(() => runtime.disposeEffect)
     yield* runtime.contextEffect
     return { runFork: runtime.runFork, stop: runtime.disposeEffect, link }
   })
-  return { first: yield* start(1), second: yield* start(2), errors }
+  return { first: yield* start(1), second: yield* start(2), errors, warnings }
 })
 
 /** An async job that ignores its signal. The test settles the promise of each run by hand. */
@@ -220,4 +225,41 @@ describe("Lease.cron with an async function", () => {
       yield* advance(4000)
       assert.deepStrictEqual(times(), [5000, 5000])
     }))
+})
+
+describe("an async job that fails after its abort", () => {
+  type Job = (input: { readonly signal: AbortSignal }) => Promise<string>
+  const forms: Record<string, (job: Job) => Effect.Effect<unknown, Error, Lease.Lease>> = {
+    withLease: (job) => Lease.withLease("job", job),
+    cron: (job) => Lease.cron("job", "2 * * * * *", job)
+  }
+
+  /** Stops the node, lets the job reject, and returns the warnings about the job. */
+  const warningsOf = Effect.fnUntraced(function*(form: string, errorOf: (signal: AbortSignal) => unknown) {
+    const { errors, first, warnings } = yield* startNodes
+    const { job, runs } = makeJob<{ readonly signal: AbortSignal }>()
+    first.runFork(forms[form]!(job))
+    yield* advance(2500)
+    const stopping = yield* Effect.forkChild(first.stop)
+    yield* advance(500)
+    runs[0]!.reject(errorOf(runs[0]!.signal))
+    yield* Fiber.join(stopping)
+    assert.deepStrictEqual(errors, [])
+    return warnings.filter((line) => line.includes("told to stop"))
+  })
+
+  for (const form of Object.keys(forms)) {
+    it.effect(`${form} logs the error once, as a warning`, () =>
+      Effect.gen(function*() {
+        const warnings = yield* warningsOf(form, () => new Error("the rollback has failed"))
+        assert.lengthOf(warnings, 1)
+        assert.include(warnings[0], "the rollback has failed")
+      }))
+
+    it.effect.each<[string, (signal: AbortSignal) => unknown]>([
+      ["the reason of the abort", (signal) => signal.reason],
+      ["another AbortError", () => new DOMException("aborted", "AbortError")],
+      ["an error that the abort has caused", (signal) => new Error("the query has failed", { cause: signal.reason })]
+    ])(`${form} does not log %s`, ([, errorOf]) => Effect.map(warningsOf(form, errorOf), assert.isEmpty))
+  }
 })
