@@ -2,7 +2,7 @@
 import { assert, describe, it } from "vitest"
 import type { Address } from "../../../../../src/Address.ts"
 import { Timers } from "../../../../../src/internal/time/timers.ts"
-import type { Carrier } from "../../../../../src/node/internal/link/host.ts"
+import type { Carrier } from "../../../../../src/node/internal/link/paths/carrier.ts"
 import { checkTime, Observation, validity } from "../../../../../src/node/internal/link/paths/check.ts"
 import {
   baseMtu,

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Address from "../../../../../src/Address.ts"
 import { AmplificationLimits } from "../../../../../src/node/internal/link/amplification.ts"
-import type { Carrier } from "../../../../../src/node/internal/link/host.ts"
+import type { Carrier } from "../../../../../src/node/internal/link/paths/carrier.ts"
 import { smallerSize } from "../../../../../src/node/internal/link/paths/path.ts"
 import { Paths } from "../../../../../src/node/internal/link/paths/paths.ts"
 import { Harness } from "../../../../support/harness.ts"

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { constVoid } from "effect/Function"
 import * as Address from "../../../../../src/Address.ts"
-import type { Carrier } from "../../../../../src/node/internal/link/host.ts"
+import type { Carrier } from "../../../../../src/node/internal/link/paths/carrier.ts"
 import { Probes } from "../../../../../src/node/internal/link/paths/probes.ts"
 import { StalledConnections } from "../../../../../src/node/internal/link/paths/stalledConnections.ts"
 import { generator } from "../../../../support/generator.ts"
