@@ -157,3 +157,38 @@ it("a replay window says which timestamps it refuses, without recording them", (
   assert.deepStrictEqual(refused, [99, 100, 31_000_000])
   assert.isTrue(window.accept(101))
 })
+
+describe("the series of a process that has ended", () => {
+  it("frees its window when any later envelope arrives", () => {
+    const { receiver, sendAt, sender } = makePair()
+    const opened = Array.from({ length: 200 }, (_, index) => sendAt(100 + index / 8))
+    const [overtaken] = opened.splice(100, 1)
+    for (const one of opened) receiver.admit(one)
+    const { window } = overtaken!.series
+    const admitOtherSeriesAt = (now: number) => {
+      const otherKey = makeKey(new Uint8Array(32).fill(1))
+      sendAt(now)
+      receiver.admit(receiver.open([otherKey], sender.seal(otherKey, "data", new Uint8Array(0)))!)
+    }
+    // Only a window that has its timestamps can tell that it has never seen the overtaken envelope.
+    admitOtherSeriesAt(131)
+    assert.isFalse(window.refuses(overtaken!.timestamp))
+    admitOtherSeriesAt(162)
+    assert.isTrue(window.refuses(overtaken!.timestamp))
+  })
+
+  it("still refuses a recording, although the clock of the process was ahead", () => {
+    const { proveAt, receiver, sendAt, sender, time } = makePair(300)
+    assert.isTrue(proveAt(100))
+    const recording = sender.seal(key, "data", new Uint8Array(0))
+    const replay = () => receiver.admit(receiver.open([key], recording)!)
+    assert.strictEqual(replay(), "Fresh")
+    // At this time, the timestamp of the recording matches the clock of the receiver.
+    time.now = 400
+    for (let attempt = 0; attempt < 2; attempt++) assert.notStrictEqual(replay(), "Fresh")
+    // The process was only frozen, and proves its time again.
+    assert.isTrue(proveAt(401))
+    assert.notStrictEqual(replay(), "Fresh")
+    assert.strictEqual(receiver.admit(sendAt(402)), "Fresh")
+  })
+})
