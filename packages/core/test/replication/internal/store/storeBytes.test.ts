@@ -42,15 +42,44 @@ const read = Effect.gen(function*() {
   return { prices: values.map(Option.getOrNull), visits: yield* visits.value, labels: [...yield* labels.value] }
 })
 
-it("a node stores the committed bytes", async () => {
-  const disk = Simulation.runSync({ nodes: 1, layer }, (sim) =>
+/** Returns the keys of a disk with their bytes in hex, after a node has run a program. */
+const diskAfter = <E>(program: Effect.Effect<void, E, Prices | Visits | Labels>) =>
+  Simulation.runSync({ nodes: 1, layer }, (sim) =>
     Effect.gen(function*() {
-      yield* sim.on("n0", write)
+      yield* sim.on("n0", program)
       yield* sim.stop("n0")
       const entries = Object.fromEntries((yield* sim.disk("n0")).entries())
       return Schema.encodeUnknownSync(Schema.Record(Schema.String, Schema.Uint8ArrayFromHex))(entries)
     }))
-  await assertCommitted(`${folder}/node.txt`, disk)
+
+/** Like `layer`, but first fills the disk from a committed file. */
+const layerWithDisk = (file: string) => {
+  const entries = Object.entries(readCommitted(file))
+  const fill = KeyValueStore.use((store) => Effect.forEach(entries, ([key, bytes]) => store.set(key, fromHex(bytes))))
+  return Layer.provide(layer, Layer.effectDiscard(fill))
+}
+
+it("a node stores the committed bytes", async () => {
+  await assertCommitted(`${folder}/node.txt`, diskAfter(write))
+})
+
+/** The first update makes the state large, so that the next two are stored as deltas. */
+const writeDeltas = Effect.gen(function*() {
+  const labels = yield* Labels
+  yield* labels.update((state, writer) => Tags.add(state, writer, "long".repeat(300)))
+  yield* labels.update((state, writer) => Tags.add(state, writer, "red"))
+  yield* labels.update((state) => Tags.remove(state, "long".repeat(300)))
+})
+
+it("a node stores the deltas of a CRDT with the committed bytes", async () => {
+  await assertCommitted(`${folder}/deltas.txt`, diskAfter(writeDeltas))
+})
+
+it.for(versionsToRead({ ...storeVersion, oldest: 3 }))("a node reads the committed deltas of version %i", (version) => {
+  Simulation.runSync(
+    { nodes: 1, layer: layerWithDisk(`store-${version}/deltas.txt`) },
+    (sim) => Effect.map(sim.on("n0", read), ({ labels }) => assert.deepStrictEqual(labels, ["red"]))
+  )
 })
 
 it("each kind of frame, batch and record has the committed bytes", async () => {
@@ -81,12 +110,8 @@ it("each kind of frame, batch and record has the committed bytes", async () => {
 
 // this test does not trust `storeVersion.oldest`, because no release may stop reading a version
 it.for(versionsToRead({ ...storeVersion, oldest: 2 }))("a node reads the committed store of version %i", (version) => {
-  const entries = Object.entries(readCommitted(`store-${version}/node.txt`))
-  const restore = KeyValueStore.use((store) =>
-    Effect.forEach(entries, ([key, bytes]) => store.set(key, fromHex(bytes)))
-  )
   Simulation.runSync(
-    { nodes: 1, layer: Layer.provide(layer, Layer.effectDiscard(restore)) },
+    { nodes: 1, layer: layerWithDisk(`store-${version}/node.txt`) },
     (sim) =>
       Effect.gen(function*() {
         assert.deepStrictEqual(yield* sim.on("n0", read), { prices: [1, null, 3], visits: 5, labels: ["red"] })
