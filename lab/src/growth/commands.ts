@@ -6,14 +6,15 @@ import { mark, report } from "../shared/checks.ts"
 import { BadArguments, json, oneOrAll, plot, seed, write } from "../shared/flags.ts"
 import { rate, table } from "../shared/table.ts"
 import * as Counts from "./counts.ts"
+import * as Crdts from "./crdts.ts"
 import * as Membership from "./membership.ts"
 import * as Plots from "./plots.ts"
-import type { Result } from "./row.ts"
+import type { Result, Row } from "./row.ts"
 import * as Size from "./size.ts"
 import * as Stability from "./stability.ts"
 import * as Writers from "./writers.ts"
 
-const allRows = [...Writers.rows, ...Stability.rows, ...Membership.rows, ...Counts.rows]
+const allRows = [...Writers.rows, ...Crdts.rows, ...Stability.rows, ...Membership.rows, ...Counts.rows]
 const allCurves = [...Writers.curves, ...Size.curves]
 const names = [...allRows, ...allCurves].map(({ name }) => name)
 
@@ -55,7 +56,8 @@ const command = Command.make(
     json
   },
   Effect.fnUntraced(function*({ json, only, plot, ...options }) {
-    const isChosen = ({ name }: { readonly name: string }) => only.includes(name)
+    const isChosen = ({ group, name }: Pick<Row, "group" | "name">) =>
+      only.includes(name) || (group !== undefined && only.includes(group))
     if (Option.isSome(plot) && !allCurves.some(isChosen)) {
       const choices = allCurves.map(({ name }) => name).join(", ")
       return yield* new BadArguments({ problem: `--plot needs a curve. Add one of these to --only: ${choices}` })

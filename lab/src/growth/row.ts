@@ -24,6 +24,8 @@ export interface Result {
 export interface Row {
   /** Name for `--only`, and key in the JSON. */
   readonly name: string
+  /** The name of another row. If `--only` has that name, it selects this row too. */
+  readonly group?: string
   readonly measure: (options: Options) => Effect.Effect<Result>
 }
 

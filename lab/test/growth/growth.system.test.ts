@@ -18,7 +18,8 @@ describe("lab growth", { timeout: 120_000 }, () => {
   it.effect.each([
     { row: "datagrams", behaviour: "a node sends at most 5.5 datagrams per second at one message per second" },
     { row: "counter", behaviour: "a counter stays exact and small after 1,000 writers" },
-    { row: "commit", behaviour: "a durable write stores less than 1 kB after 2,048 former writers" },
+    { row: "commit", behaviour: "a durable write stores less than 1 kB, also in an old or large collection" },
+    { row: "tally", behaviour: "an ORMap of counters with as many keys as the guide allows survives its deploys" },
     { row: "latency", behaviour: "99% of the messages arrive within 600 ms at 5% loss" },
     { row: "paused", behaviour: "a member that pauses for 6 s gets at most 15 connections" }
   ])("$behaviour", ({ row }) =>
