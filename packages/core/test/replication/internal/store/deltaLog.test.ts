@@ -84,6 +84,20 @@ it("the deltas in a store stay few, although its process restarts after every fe
     yield* assertStored(sim)
   })))
 
+it("a new process overwrites no delta of an earlier one", () =>
+  Simulation.runSync(
+    { nodes: 1, layer: Admins.layer, parts: ReplicaStore.layerKeyValueStore() },
+    Effect.fnUntraced(function*(sim) {
+      yield* fill(sim, "n0")
+      for (const name of ["ann", "bob", "eve"]) {
+        yield* add(sim, "n0", name)
+        yield* sim.crash("n0")
+        yield* sim.start("n0", { id: `after-${name}` })
+      }
+      assert.includeMembers([...yield* valueAt(sim, "n0")], ["ann", "bob", "eve"])
+    })
+  ))
+
 it("the pending commit stays small while the disk is full", () =>
   run(Effect.fnUntraced(function*(sim, commits) {
     const disk = yield* sim.disk("n1")
