@@ -259,6 +259,10 @@ describe("an async job that fails after its abort", () => {
     it.effect.each<[string, (signal: AbortSignal) => unknown]>([
       ["the reason of the abort", (signal) => signal.reason],
       ["another AbortError", () => new DOMException("aborted", "AbortError")],
+      [
+        "the error of a call that the shutdown has ended",
+        () => new Gossip.GossipError({ reason: new Gossip.Stopped() })
+      ],
       ["an error that the abort has caused", (signal) => new Error("the query has failed", { cause: signal.reason })]
     ])(`${form} does not log %s`, ([, errorOf]) => Effect.map(warningsOf(form, errorOf), assert.isEmpty))
   }

@@ -169,22 +169,50 @@ describe.each(Object.entries(detectors))("with %s", (_, detector) => {
   )
 
   // These are the steps of "After a leak" in `docs/security.md`.
-  it.for(["runs", "has left"])("a wrong key is reported until each node has the new key, if the seed %s", (seed) => {
+  it.for([
+    "runs",
+    "has left",
+    "has left, and each node also lists itself"
+  ])("a wrong key is reported until each node has the new key, if the seed %s", (seed) => {
     const files: Record<string, string> = {}
     Simulation.runSync(
       {
         nodes: 5,
-        gossip: { seeds: ["n0"] },
+        gossip: ({ name }) => ({ seeds: seed.includes("itself") ? ["n0", name] : ["n0"] }),
         parts: ({ name }) => Layer.merge(detector, layerKeyFile(() => files[name] ?? oldKey))
       },
       Effect.fnUntraced(function*(sim: Simulation.Simulation) {
         yield* sim.until(sim.isAgreed, { atMost: "30 seconds" })
-        if (seed === "has left") yield* sim.stop("n0")
+        if (seed !== "runs") yield* sim.stop("n0")
         for (const name of ["n1", "n2"]) files[name] = newKey
         yield* sim.advance("5 minutes")
         yield* sim.until(Effect.map(mismatches(sim), (found) => found.length > 0), { atMost: "2 minutes", every: 5000 })
         for (const { name } of sim.nodes) files[name] = newKey
         yield* sim.until(sim.isAgreed, { atMost: "10 minutes", every: "1 second" })
+      })
+    )
+  })
+
+  it("a member with a wrong key returns, although the seed has crashed in the meantime", () => {
+    const files: Record<string, string> = {}
+    Simulation.runSync(
+      {
+        nodes: 3,
+        gossip: { seeds: ["n0"] },
+        parts: ({ name }) => Layer.merge(detector, layerKeyFile(() => files[name] ?? oldKey))
+      },
+      Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+        yield* sim.until(sim.isAgreed, { atMost: "30 seconds" })
+        yield* sim.crash("n2")
+        files.n2 = newKey
+        yield* sim.start("n2")
+        yield* sim.advance("3 minutes")
+        yield* sim.crash("n0")
+        files.n2 = oldKey
+        yield* sim.until(Effect.map(names(sim, "n1"), (live) => live.includes("n2")), {
+          atMost: "3 minutes",
+          every: 1000
+        })
       })
     )
   })
