@@ -62,3 +62,18 @@ it.each([0, 1, 50])("anti-entropy brings a list of %i entries if its rumors and 
         }))
   )
 })
+
+it("a node sends a digest each second while it waits for a list, although no peer reports a difference", () => {
+  let digests = 0
+  const ignoreMessages = Plant.method(PresenceMachine.prototype, "receive", () => (sender, message) => {
+    if (message._tag === "PresenceDigest" && sender.id === "n0") digests++
+  })
+  Simulation.runSync({ nodes: 10, layer: withEntries(0) }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.advance("15 seconds")
+      yield* Effect.acquireRelease(Effect.sync(ignoreMessages), (undo) => Effect.sync(undo))
+      yield* sim.join("new")
+      yield* sim.advance("15 seconds")
+      assert.isAtLeast(digests, 12)
+    }))
+})

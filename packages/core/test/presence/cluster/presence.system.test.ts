@@ -59,6 +59,22 @@ describe("presence", () => {
       }))
   })
 
+  it("an orderly leave costs each of 20 members at most 8.5 datagrams", { tags: "pinned-seed" }, () => {
+    Simulation.runSync({ nodes: 20, seed: 1, layer: Players.layer }, (sim: Sim) =>
+      Effect.gen(function*() {
+        const sentIn10Seconds = Effect.fnUntraced(function*<E>(action: Effect.Effect<void, E>) {
+          const before = sim.network.totals().datagramsSent
+          const end = sim.now() + 10_000
+          yield* action
+          yield* sim.advance(end - sim.now())
+          return (sim.network.totals().datagramsSent - before) / sim.running().length
+        })
+        yield* sim.advance("20 seconds")
+        const idle = yield* sentIn10Seconds(Effect.void)
+        assert.isAtMost((yield* sentIn10Seconds(sim.stop("n7"))) - idle, 8.5)
+      }))
+  })
+
   it("300 services work, and cost an idle node no more than one service", () => {
     cluster(3, (sim) =>
       Effect.gen(function*() {
