@@ -1,16 +1,16 @@
-/** `pnpm bench overload`: a cold start and a rolling deploy of processes that share one core. */
-import { Effect, Option, Record } from "effect"
+/** `pnpm bench overload`: starts and a deploy of processes that share one core, and a cluster of a hundred processes. */
+import { Effect, FileSystem, Option, Record } from "effect"
 import { Command, Flag } from "effect/cli"
 import * as Path from "node:path"
 import { run } from "../../../../tests/support/processes.ts"
 import * as Builds from "../../shared/builds.ts"
 import { alternate, report } from "../../shared/checks.ts"
-import { int, json, oneOrAll } from "../../shared/flags.ts"
+import { BadArguments, int, json, oneOrAll } from "../../shared/flags.ts"
 import { format } from "../../shared/statistics.ts"
 import { table } from "../../shared/table.ts"
 import type { Figures, Scenario } from "./scenario.ts"
 
-const defaultProcesses = { start: 24, deploy: 16 }
+const defaultProcesses = { start: 24, deploy: 16, ramp: 50, hundred: 100 }
 
 interface Run extends Figures {
   readonly scenario: Scenario
@@ -30,7 +30,7 @@ const describeWarnings = ({ warnings }: Run): string =>
 
 const tableOf = (runs: ReadonlyArray<Run>) =>
   table({
-    title: "Processes that share one core",
+    title: "Starts and deploys",
     rows: runs,
     columns: [
       { name: "scenario", words: (row) => `${row.scenario} of ${row.processes}` },
@@ -49,6 +49,37 @@ const tableOf = (runs: ReadonlyArray<Run>) =>
     howToRead: "Each row is one run, and lower is better. The CPU time and the connections are those of a new process."
   })
 
+const quietTableOf = (runs: ReadonlyArray<Run>) =>
+  table({
+    title: "After the start",
+    rows: runs.flatMap((run) => run.quiet === undefined ? [] : [{ ...run, ...run.quiet }]),
+    columns: [
+      { name: "scenario", words: (row) => `${row.processes} processes` },
+      { name: "build", words: (row) => row.build },
+      { name: "idle CPU time", unit: "ms/s", figure: (row) => format(row.idleCpu) },
+      { name: "a message reaches all", unit: "ms", figure: (row) => row.messageMillis },
+      { name: "all know of a kill", unit: "ms", figure: (row) => row.killMillis }
+    ],
+    howToRead: "The CPU time is that of one process. The time of a message is the median of nine."
+  })
+
+/** All test hosts share one table of ARP entries in the kernel. If it overflows, the network loses packets. */
+const checkNeighbourLimit = Effect.fnUntraced(function*(processes: number) {
+  const setting = "net.ipv4.neigh.default.gc_thresh3"
+  const fs = yield* FileSystem.FileSystem
+  // A container may not show the setting.
+  const text = yield* Effect.orElseSucceed(
+    fs.readFileString(`/proc/sys/${setting.replaceAll(".", "/")}`),
+    () => "Infinity"
+  )
+  const needed = processes * processes
+  if (Number(text) >= needed) return
+  return yield* new BadArguments({
+    problem: `${processes} test hosts need ${needed} ARP entries, but Linux allows ${Number(text)}. ` +
+      `Run: sudo sysctl ${setting}=${2 * needed}`
+  })
+})
+
 export const overloadCommand = Command.make(
   "overload",
   {
@@ -58,7 +89,7 @@ export const overloadCommand = Command.make(
     ),
     only: oneOrAll("only", "Run only these scenarios", Record.keys(defaultProcesses)),
     rounds: int("rounds", "How often each build runs each scenario", { min: 1, max: 100, default: 1 }),
-    processes: int("processes", "Processes of the cluster. With 0, a start has 24, and a deploy has 16", {
+    processes: int("processes", "Processes of the cluster. With 0, the scenarios have 24, 16, 50 and 100", {
       min: 0,
       max: 250,
       default: 0
@@ -71,6 +102,7 @@ export const overloadCommand = Command.make(
     const runs: Array<Run> = []
     for (const scenario of only) {
       const processes = options.processes || defaultProcesses[scenario]
+      yield* checkNeighbourLimit(processes)
       const runBuild = Effect.fnUntraced(function*(build: Builds.Build, name: string) {
         const program = yield* build.program(Path.join(import.meta.dirname, "process.ts"))
         const figures = yield* runScenario(scenario, program, processes)
@@ -79,14 +111,24 @@ export const overloadCommand = Command.make(
       const results = yield* alternate(scenario, rounds, Record.map(builds, runBuild))
       runs.push(...Object.values(results).flat())
     }
-    yield* report({ tables: [tableOf(runs)], figures: { runs } }, json)
+    const hasQuietFigures = runs.some(({ quiet }) => quiet !== undefined)
+    const tables = hasQuietFigures ? [tableOf(runs), quietTableOf(runs)] : [tableOf(runs)]
+    yield* report({ tables, figures: { runs } }, json)
   }, Effect.scoped)
 ).pipe(
-  Command.withDescription(`Start and deploy processes that share one core, and so lack CPU time.
+  Command.withDescription(`Start and deploy processes that lack CPU time, and run a hundred processes.
 
   Each process has its own test host, a key, three seeds, a topic, two maps and presence.
-  "start" starts all processes at once. "deploy" replaces a quarter of them at a time,
-  while each process publishes two messages a second. The figures include the 10 s after
-  the last process is ready. It needs Linux with user namespaces, \`ip\` and \`taskset\`.`),
-  Command.withShortDescription("Start and deploy processes that share one core: about 6 minutes")
+  In the first three scenarios, all processes share one core:
+
+  "start" starts all processes at once.
+  "deploy" replaces a quarter of them at a time, while each publishes two messages a second.
+  "ramp" starts one process each second. Its time counts from the last start, until all are
+    ready and none is suspected.
+  "hundred" uses all cores, and starts each process when the one before it is ready. It then
+    measures the idle CPU time, a message to all, and a kill. It needs 12 GB of memory.
+
+  The figures include the 10 s after the last process is ready. The command needs Linux with
+  user namespaces, \`ip\` and \`taskset\`.`),
+  Command.withShortDescription("Start and deploy processes that lack CPU time, and run a hundred: about 15 minutes")
 )

@@ -12,23 +12,48 @@ class Settings extends ReplicatedMap.Service<Settings>()("overload/Settings", en
 class Users extends Presence.Service<Users>()("overload/Users", entries) {}
 
 const name = process.env["GOSSIP_NAME"]!
+/** The process is ready when the cluster has this many members. */
 const clusterSize = Number(process.env["PROCESSES"])
+/** The number of members at the end of the scenario. */
+const finalSize = Number(process.env["FINAL_PROCESSES"])
 /** The process begins to publish when the cluster has this many members. */
 const sizeForLoad = Number(process.env["PROCESSES_FOR_LOAD"])
 const messagesPerSecond = Number(process.env["MESSAGES_PER_SECOND"])
 
-/** Has a layer of its own, so that it also sees the deaths while the other layers are still starting. */
-const PrintDeaths = Layer.effectDiscard(Effect.gen(function*() {
-  const { changes } = yield* Membership.Membership
-  const print = (event: Membership.MembershipEvent) =>
-    event._tag === "Died" ? Console.log(`died ${event.member.id}`) : Effect.void
+/**
+ * Prints each death, and whether all members are there and none is suspected. It has a layer of its own, so that it also
+ * runs while the other layers are still starting.
+ */
+const PrintMembers = Layer.effectDiscard(Effect.gen(function*() {
+  const { changes, members } = yield* Membership.Membership
+  let wasComplete = false
+  const print = Effect.fnUntraced(function*(event: Membership.MembershipEvent) {
+    if (event._tag === "Died") yield* Console.log(`died ${event.member.id} ${Date.now()}`)
+    const isComplete = (yield* members).filter(({ status }) => status === "Alive").length === finalSize
+    if (isComplete !== wasComplete) yield* Console.log(`complete ${isComplete}`)
+    wasComplete = isComplete
+  })
   yield* Effect.forkScoped(Stream.runForEach(changes, print))
 }))
+
+/** Publishes the current time after each SIGUSR2, and prints how long each such message has taken. */
+const timeMessages = Effect.gen(function*() {
+  const news = yield* News
+  const signal = Effect.callback<void>((resume) => {
+    process.once("SIGUSR2", () => resume(Effect.void))
+  })
+  const publishTime = Effect.suspend(() => news.publish(`${Date.now()}`.padEnd(100)))
+  yield* Effect.forkScoped(Effect.forever(Effect.andThen(signal, publishTime)))
+  yield* Effect.forkScoped(Stream.runForEach(news.messages, (message) => {
+    const sentAt = message._tag === "Message" ? Number(message.payload) : NaN
+    return Number.isNaN(sentAt) ? Effect.void : Console.log(`received ${Date.now() - sentAt}`)
+  }))
+})
 
 const program = Effect.gen(function*() {
   const membership = yield* Membership.Membership
   const news = yield* News
-  yield* Effect.forkScoped(Stream.runDrain(news.messages))
+  yield* timeMessages
   yield* (yield* Readiness.Readiness).await
   yield* (yield* Scores).set(name, 1)
   yield* (yield* Settings).set(name, 1)
@@ -42,7 +67,7 @@ const program = Effect.gen(function*() {
   return yield* Effect.never
 })
 
-const Main = Layer.mergeAll(PrintDeaths, News.layer, Scores.layer, Settings.layer, Users.layer).pipe(
+const Main = Layer.mergeAll(PrintMembers, News.layer, Scores.layer, Settings.layer, Users.layer).pipe(
   Gossip.provideNode(NodeGossip.layer({ cluster: "overload" }))
 )
 

@@ -1,21 +1,24 @@
 /**
  * One run of `pnpm bench overload`: `node scenario.ts SCENARIO PROGRAM PROCESSES`. It prints its figures as JSON.
  *
- * Each process runs on its own test host, and all of them share one core. Run this file only in a network namespace of
+ * Each process runs on its own test host. All of them share one core, except in the scenario `hundred`. Run this file only in a network namespace of
  * its own, because it creates network devices.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Array, Console, Effect, FileSystem, Option, Record } from "effect"
+import { Array, Console, Effect, FileSystem, Option, Record, Schedule } from "effect"
 import { randomBytes } from "node:crypto"
 import { type Machine, makeNetwork } from "../../../../tests/ops/machines.ts"
 import type { Child } from "../../../../tests/support/processes.ts"
-import { mean } from "../../shared/statistics.ts"
+import { mean, median } from "../../shared/statistics.ts"
 
-export type Scenario = "start" | "deploy"
+export type Scenario = "start" | "deploy" | "ramp" | "hundred"
 
 export interface Figures {
-  /** The time until all new processes were ready, and knew all members. It is `null` if the time limit came first. */
+  /**
+   * The time until all new processes were ready, and knew all members. In a ramp, it counts from the last start, and until no
+   * member is suspected. It is `null` if the time limit came first.
+   */
   readonly readySeconds: number | null
   /** The mean CPU time of a new process. */
   readonly cpuSeconds: number
@@ -26,13 +29,29 @@ export interface Figures {
   readonly falseDeaths: number
   /** How often all processes together have logged each kind of warning. */
   readonly warnings: Record<string, number>
+  /** Only the scenario `hundred` has these figures, and only if its cluster has formed. */
+  readonly quiet?: QuietFigures
+}
+
+/** The figures of a cluster that has enough CPU time. */
+export interface QuietFigures {
+  /** The mean CPU time of an idle process, in milliseconds per second. */
+  readonly idleCpu: number
+  /** The median time until a message has reached the last process. */
+  readonly messageMillis: number
+  /** The time from a SIGKILL until the last process has declared the killed one dead. */
+  readonly killMillis: number
 }
 
 const [scenario, program, count] = process.argv.slice(2) as [Scenario, string, string]
 const size = Number(count)
 
-/** The time limit for a start, and for a deploy. An overloaded cluster may never become ready. */
-const timeLimit = "2 minutes"
+/** The time limit of the measured part. An overloaded cluster may never become ready. */
+const timeLimits = { start: "2 minutes", deploy: "2 minutes", ramp: "3 minutes", hundred: "10 minutes" } as const
+const timeLimit = timeLimits[scenario]
+
+const idleSeconds = 30
+const timedMessages = 9
 
 /** The run goes on for this long after the processes are ready, because a suspicion needs seconds to become a death. */
 const settling = "10 seconds"
@@ -67,54 +86,100 @@ const cpuSecondsOf = Effect.fnUntraced(function*({ child }: Process) {
 /** Returns the kind of a warning, which is its first clause without the names and numbers. */
 const kindOf = (warning: string): string => warning.split(/[:,.] /)[0]!.replaceAll(/\S*\d\S*/g, "…")
 
+/** Returns what a process has printed after a word, such as the names and times after "died". */
+const printedBy = ({ child }: Process, word: string) =>
+  Effect.map(
+    child.stdout,
+    (output) =>
+      output.split("\n").filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1))
+  )
+
+/** Waits until all processes at the same time know all members, and suspect none. */
+const awaitComplete = (processes: Iterable<Process>) =>
+  Effect.forEach(processes, (one) => printedBy(one, "complete")).pipe(
+    Effect.repeat({ until: (all) => all.every((lines) => lines.at(-1) === "true"), schedule: Schedule.spaced(500) })
+  )
+
+/** Measures an idle cluster, then its messages, and then kills its last process. */
+const measureQuiet = Effect.fnUntraced(function*(processes: ReadonlyArray<Process>) {
+  const meanCpuSeconds = Effect.map(Effect.forEach(processes, cpuSecondsOf), mean)
+  // The start is followed by some seconds of repairs, which do not count as idle time.
+  yield* Effect.sleep(`${idleSeconds} seconds`)
+  const before = yield* meanCpuSeconds
+  yield* Effect.sleep(`${idleSeconds} seconds`)
+  const idleCpu = ((yield* meanCpuSeconds) - before) * 1000 / idleSeconds
+
+  const messageTimes: Array<number> = []
+  for (let index = 0; index < timedMessages; index++) {
+    yield* processes[index % processes.length]!.child.signal("SIGUSR2")
+    const delays = yield* Effect.forEach(processes, (one) => printedBy(one, "received")).pipe(
+      Effect.delay("1 second"),
+      Effect.repeat({ until: (all) => all.every((lines) => lines.length > index) })
+    )
+    messageTimes.push(Math.max(...delays.map((lines) => Number(lines[index]))))
+  }
+
+  const [killed, survivors] = [processes.at(-1)!, processes.slice(0, -1)]
+  const killedAt = Date.now()
+  yield* killed.child.signal("SIGKILL")
+  const timeOfDeath = (one: Process) =>
+    Effect.map(printedBy(one, `died ${killed.name}`), (times) => Number(times.at(-1) ?? 0) - killedAt)
+  const killTimes = yield* Effect.forEach(survivors, timeOfDeath).pipe(
+    Effect.delay("1 second"),
+    Effect.repeat({ until: (times) => times.every((time) => time >= 0) })
+  )
+  const figures: QuietFigures = { idleCpu, messageMillis: median(messageTimes), killMillis: Math.max(...killTimes) }
+  return figures
+})
+
 const main = Effect.gen(function*() {
-  const core = yield* lastCore
+  const pinning = scenario === "hundred" ? [] : ["taskset", "--cpu-list", yield* lastCore]
   const machines = yield* Effect.forEach(Array.range(1, size), yield* makeNetwork(0))
+  const seeds = machines.slice(0, 3)
   const env = {
-    GOSSIP_SEEDS: machines.slice(0, 3).map(({ host }) => `${host}:7946`).join(),
+    GOSSIP_SEEDS: seeds.map(({ host }) => `${host}:7946`).join(),
     GOSSIP_KEYS: randomBytes(32).toString("base64"),
+    FINAL_PROCESSES: count,
     MESSAGES_PER_SECOND: scenario === "deploy" ? "2" : "0"
   }
   const started: Array<Process> = []
   const running = new Set<Process>()
   const falseDeaths = new Set<string>()
 
-  /** Returns what all processes have printed after a word, such as the names after "died". */
-  const printed = (word: string) =>
-    Effect.forEach(started, ({ child }) => child.stdout).pipe(
-      Effect.map((outputs) => outputs.flatMap((output) => output.split("\n"))),
-      Effect.map((lines) => lines.filter((line) => line.startsWith(word)).map((line) => line.slice(word.length + 1)))
-    )
+  const printed = (word: string) => Effect.map(Effect.forEach(started, (one) => printedBy(one, word)), Array.flatten)
 
   /** Call this before a process is stopped, because a death is false only as long as its process runs. */
   const noteFalseDeaths = Effect.gen(function*() {
-    const died = yield* printed("died")
+    const died = (yield* printed("died")).map((line) => line.split(" ")[0])
     for (const { name } of running) if (died.includes(name)) falseDeaths.add(name)
   })
 
-  /** Starts a process on each of the hosts at the same time, and waits until all of them are ready. */
-  const start = Effect.fnUntraced(function*(generation: string, hosts: ReadonlyArray<Machine>) {
+  /** Starts a process on each of the hosts at the same time. */
+  const launch = Effect.fnUntraced(function*(generation: string, hosts: ReadonlyArray<Machine>) {
     const earlier = yield* Effect.forEach(hosts, connectionsOf)
     const sizes = {
       PROCESSES: String(running.size + hosts.length),
       // The old processes publish only when all of them run, so that their own start does not overload the core.
       PROCESSES_FOR_LOAD: generation === "old" ? count : "1"
     }
-    const children = yield* Effect.forEach(
+    yield* Effect.forEach(
       hosts,
       Effect.fnUntraced(function*(machine, index) {
         const name = `${generation}${machines.indexOf(machine) + 1}`
-        const command = ["taskset", "--cpu-list", core, process.execPath, program]
+        const command = [...pinning, process.execPath, program]
         const child = yield* machine.enter(command, { ...env, ...sizes, GOSSIP_NAME: name })
         const added = { name, child, machine, earlierConnections: earlier[index]! }
         started.push(added)
         running.add(added)
-        return child
       }),
       { concurrency: "unbounded" }
     )
-    for (const child of children) yield* child.wrote(/^ready$/m)
   })
+
+  const awaitReady = Effect.suspend(() => Effect.forEach(running, ({ child }) => child.wrote(/^ready$/m)))
+
+  const start = (generation: string, hosts: ReadonlyArray<Machine>) =>
+    Effect.andThen(launch(generation, hosts), awaitReady)
 
   /** Replaces every fourth process at a time, so that two of the three seeds always run. */
   const deploy = Effect.gen(function*() {
@@ -139,8 +204,26 @@ const main = Effect.gen(function*() {
       orElse: () => Effect.die(`one core cannot run ${size} processes even before the deploy. Lower --processes`)
     })
   }
+  if (scenario === "ramp") {
+    const firstStart = performance.now()
+    for (const [index, machine] of machines.entries()) {
+      yield* Effect.sleep(Math.max(0, firstStart + 1000 * index - performance.now()))
+      yield* launch("new", [machine])
+    }
+  }
+
+  // Each process starts when the one before it is ready, so that a slow machine is not overloaded. Only the seeds
+  // start together, because the first one would otherwise wait 30 s for the others.
+  const steps = [seeds, ...Array.chunksOf(machines.slice(seeds.length), 1)]
+  const startOneByOne = Effect.forEach(steps, (hosts) => start("new", hosts))
+  const measured = {
+    start: start("new", machines),
+    deploy,
+    ramp: Effect.andThen(awaitReady, awaitComplete(running)),
+    hundred: Effect.andThen(startOneByOne, awaitComplete(running))
+  }
   const startedAt = performance.now()
-  const ended = yield* Effect.timeoutOption(scenario === "deploy" ? deploy : start("new", machines), timeLimit)
+  const ended = yield* Effect.timeoutOption(Effect.asVoid(measured[scenario]), timeLimit)
   const readySeconds = Option.isSome(ended) ? (performance.now() - startedAt) / 1000 : null
   yield* Effect.sleep(settling)
 
@@ -158,7 +241,9 @@ const main = Effect.gen(function*() {
     falseDeaths: falseDeaths.size,
     warnings: Record.map(Array.groupBy(yield* printed("warning"), kindOf), ({ length }) => length)
   }
-  yield* Console.log(JSON.stringify(figures))
+  const isQuiet = scenario === "hundred" && Option.isSome(ended)
+  const quiet = isQuiet ? yield* Effect.timeout(measureQuiet(added), "5 minutes") : undefined
+  yield* Console.log(JSON.stringify({ ...figures, quiet }))
 })
 
 main.pipe(Effect.scoped, Effect.provide(NodeServices.layer), NodeRuntime.runMain)
