@@ -239,7 +239,7 @@ const deploy = (keysOfCrdts: ReadonlyArray<ReadonlyArray<string>>, days: number,
     ))
 }
 
-/** Checks the rule of the guide: the keys of a CRDT, multiplied by the processes of five days, stay below 20,000. */
+/** Checks the rule of the guide: the keys of a CRDT, multiplied by the processes that run within five days, stay below 20,000. */
 const tally: Row = {
   name: "tally",
   measure: ({ quick, seed }) =>

@@ -4,6 +4,7 @@ import { assert, it } from "@effect/vitest"
 import { Context, Effect, Layer, Schema } from "effect"
 import { statesOf } from "../../../../src/crdt/states.ts"
 import { mergeStores } from "../../../../src/replication/internal/store/mergeStores.ts"
+import { breakProtocol } from "../../breaking.ts"
 import { changeDisk, deltasIn, layerWatchedStore } from "./watchedStore.ts"
 
 const Names = Crdt.ORSet(Schema.String)
@@ -97,6 +98,33 @@ it("a new process overwrites no delta of an earlier one", () =>
       assert.includeMembers([...yield* valueAt(sim, "n0")], ["ann", "bob", "eve"])
     })
   ))
+
+it("a restart of the protocol waits for the running commit, which could otherwise overwrite a later one", () => {
+  const events: Array<string> = []
+  const commit = Effect.gen(function*() {
+    events.push("begins")
+    yield* Effect.sleep("5 seconds")
+    events.push("ends")
+  })
+  const load = Effect.sync(() => {
+    events.push("load")
+    return { entries: [], meta: undefined, losses: [], isConsistent: true }
+  })
+  const slowStore = Layer.succeed(ReplicaStore.ReplicaStore, {
+    isDurable: true,
+    open: (name) => name === Admins.key ? Effect.succeed({ load, commit: () => commit }) : ReplicaStore.memory.open(name)
+  })
+  Simulation.runSync(
+    { nodes: 1, layer: Admins.layer, parts: slowStore, allowDefects: true },
+    Effect.fnUntraced(function*(sim) {
+      yield* Effect.forkScoped(add(sim, "n0", "ann"))
+      yield* sim.advance("1 second")
+      yield* Effect.forkScoped(sim.on("n0", breakProtocol("replication")))
+      yield* sim.advance("15 seconds")
+      assert.deepStrictEqual(events.slice(0, 4), ["load", "begins", "ends", "load"])
+    })
+  )
+})
 
 it("the pending commit stays small while the disk is full", () =>
   run(Effect.fnUntraced(function*(sim, commits) {
