@@ -130,5 +130,5 @@ export const overloadCommand = Command.make(
 
   The figures include the 10 s after the last process is ready. The command needs Linux with
   user namespaces, \`ip\` and \`taskset\`.`),
-  Command.withShortDescription("Start and deploy processes that lack CPU time, and run a hundred: about 15 minutes")
+  Command.withShortDescription("Start and deploy processes that lack CPU time, and run a hundred: about 25 minutes")
 )

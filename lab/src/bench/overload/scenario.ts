@@ -47,7 +47,7 @@ const [scenario, program, count] = process.argv.slice(2) as [Scenario, string, s
 const size = Number(count)
 
 /** The time limit of the measured part. An overloaded cluster may never become ready. */
-const timeLimits = { start: "2 minutes", deploy: "2 minutes", ramp: "3 minutes", hundred: "10 minutes" } as const
+const timeLimits = { start: "2 minutes", deploy: "2 minutes", ramp: "8 minutes", hundred: "20 minutes" } as const
 const timeLimit = timeLimits[scenario]
 
 const idleSeconds = 30

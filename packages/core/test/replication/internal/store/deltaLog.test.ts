@@ -112,7 +112,8 @@ it("a restart of the protocol waits for the running commit, which could otherwis
   })
   const slowStore = Layer.succeed(ReplicaStore.ReplicaStore, {
     isDurable: true,
-    open: (name) => name === Admins.key ? Effect.succeed({ load, commit: () => commit }) : ReplicaStore.memory.open(name)
+    open: (name) =>
+      name === Admins.key ? Effect.succeed({ load, commit: () => commit }) : ReplicaStore.memory.open(name)
   })
   Simulation.runSync(
     { nodes: 1, layer: Admins.layer, parts: slowStore, allowDefects: true },
