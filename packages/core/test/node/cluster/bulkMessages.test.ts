@@ -2,6 +2,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { constVoid } from "effect/Function"
+import { builtIn } from "../../../src/node/builtInProtocol.ts"
 import { LocalNode } from "../../../src/node/LocalNode.ts"
 import type { Machine } from "../../../src/node/Protocol.ts"
 
@@ -18,7 +19,7 @@ it.simulation(
     Effect.gen(function*() {
       const sizes: Array<number | undefined> = []
       const attach = LocalNode.use((node) =>
-        node.attach<typeof Piece.Type, Pieces>({
+        node.attach(builtIn<typeof Piece.Type, Pieces>({
           name: "pieces",
           messages: Schema.Union([Piece]),
           make: ({ sendBulk }) => ({
@@ -27,7 +28,7 @@ it.simulation(
             send: (size) =>
               sendBulk(sim.nodes[1]!.address, { _tag: "Piece" }, { open: true, attachment: new Uint8Array(size) })
           })
-        })
+        }))
       )
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const [sender] = [yield* sim.on("n0", attach), yield* sim.on("n1", attach)]

@@ -4,8 +4,8 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { fieldId } from "effect/encoding/SchemaBinary"
 import { constVoid } from "effect/Function"
+import { builtIn, type BuiltInContext } from "../../../../src/node/builtInProtocol.ts"
 import { assemble, clusterHash, senderHash } from "../../../../src/node/internal/frame.ts"
-import type { ProtocolContext } from "../../../../src/node/Protocol.ts"
 import { diagnose, document, summarize } from "../../../observability/observing.ts"
 import { protocols } from "../../../support/deploys.ts"
 import { attach } from "../../pushSum.ts"
@@ -42,14 +42,14 @@ const run = <E>(
   { at, message, way }: Traffic,
   test: (sim: Simulation.Simulation, transports: Transports) => Effect.Effect<void, E>
 ) => {
-  const act = (context: ProtocolContext<Message>, isNewer: boolean) => {
+  const act = (context: BuiltInContext<Message>, isNewer: boolean) => {
     const { address } = Protocol.randomPeer(context)!
     if (!isNewer && way === "response") context.request(address, readable, constVoid)
     if (isNewer && way === "request") context.request(address, message, constVoid)
     if (isNewer && way === "datagram") context.send(address, message)
     if (isNewer && way === "bulk message") context.sendBulk(address, message, { open: true })
   }
-  const protocol = (isNewer: boolean): Protocol.Protocol<Message> => ({
+  const protocol = (isNewer: boolean): Protocol.Protocol<Message> => builtIn<Message, Protocol.Machine<Message>>({
     name: "notes",
     messages: isNewer ? Newer : Older as unknown as typeof Newer,
     make: (context) => ({

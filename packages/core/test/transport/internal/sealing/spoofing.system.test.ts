@@ -3,6 +3,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Context, type Duration, Effect, Layer, Option, Redacted, Schema, type Scope } from "effect"
 import type { Address } from "../../../../src/Address.ts"
 import * as GossipMetrics from "../../../../src/internal/reporting/metrics.ts"
+import { builtIn } from "../../../../src/node/builtInProtocol.ts"
 import type { DirectoryContext } from "../../../../src/node/directory.ts"
 import { headerSize } from "../../../../src/node/internal/frame.ts"
 import { encodeMessage } from "../../../../src/node/internal/link/paths/messages.ts"
@@ -101,7 +102,7 @@ describe("a sealed datagram", () => {
         const Hello = Schema.Union([Schema.TaggedStruct("TestHello", {})])
         const attach = (start: (send: (to: Address) => void) => void) =>
           LocalNode.use((node) =>
-            node.attach({
+            node.attach(builtIn({
               name: "test",
               messages: Hello,
               accepts: "Anyone",
@@ -111,7 +112,7 @@ describe("a sealed datagram", () => {
                 start: () => start((to) => context.send(to, { _tag: "TestHello" })),
                 receive: ({ id }) => void senders.push(id)
               })
-            })
+            }))
           )
         yield* sim.on("n0", attach(() => {}))
         yield* sim.crash("n1")
@@ -214,7 +215,7 @@ describe("a stranger that poses as the NAT of a member", () => {
         // attach a protocol only to get at the link layer's list of never-reached peers
         yield* sim.on(
           "n0",
-          node.attach({
+          node.attach(builtIn({
             name: "test",
             messages: Schema.Union([Schema.TaggedStruct("TestHello", {})]),
             accepts: "Anyone",
@@ -222,7 +223,7 @@ describe("a stranger that poses as the NAT of a member", () => {
               isNeverReached = (context as unknown as DirectoryContext).isNeverReached
               return { start: () => {}, receive: () => {} }
             }
-          })
+          }))
         )
         yield* sim.inject(Fault.partition(["n0"], ["n1"]))
         stranger.copyTo = (from, to) => from === n1 && to === n2 ? n0 : undefined
