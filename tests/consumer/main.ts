@@ -96,6 +96,7 @@ const program = Effect.gen(function*() {
   yield* step("each dynamic import worked in that project", DynamicImports.check(library.folder))
   yield* step("bundled a program with esbuild, and ran the bundle", Bundle.checkRecipe(library.folder))
   yield* step("a bundle without require named the remedy", Bundle.checkWithoutRequire(library.folder))
+  yield* step("ran the steps of the guide's Dockerfile", Bundle.checkDockerfile(tools.folder))
   yield* checkWithPnpm(pnpm, mainReadme.programs.get("main.ts")!)
 })
 
