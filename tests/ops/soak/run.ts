@@ -40,10 +40,14 @@ const program = Effect.gen(function*() {
   const say = (text: string) =>
     Effect.flatMap(elapsedMinutes, (elapsed) => Console.log(`${elapsed.toFixed(1).padStart(6)} min  ${text}`))
 
-  // Each request has its own fiber, so that a slow answer does not lower the rate.
-  const load = yield* Effect.forkScoped(
-    Effect.repeat(Effect.forkChild(links.sendRequest), Schedule.fixed(1000 / requestsPerSecond))
-  )
+  // Each request has its own fiber, so that a slow answer does not lower the rate. The time of a request follows from its
+  // number, so that neither an early nor a late timer changes the rate.
+  const load = yield* Effect.forkScoped(Effect.gen(function*() {
+    for (let request = 0;; request++) {
+      yield* waitUntil(request / requestsPerSecond / 60)
+      yield* Effect.forkChild(links.sendRequest)
+    }
+  }))
   const sample = Effect.gen(function*() {
     samples.push(yield* takeSample(fleet.staying, yield* elapsedMinutes))
   })
