@@ -1,27 +1,25 @@
-import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
-import { TestNodes } from "@effect-gossip/testkit"
-import { assert, it } from "@effect/vitest"
-import { Context, Effect, Layer, Option, Stream } from "effect"
-import { TestClock } from "effect/testing"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Effect, Option, Stream } from "effect"
 import { App, News, Prices } from "./app.ts"
 
-const node = (name: string, address: string) =>
-  App.pipe(
-    Layer.provide(Gossip.layer({ name, seeds: ["10.0.0.1:7946"] })),
-    Layer.provide([Swim.layer(), MemoryTransport.layer({ address: Address.fromStringUnsafe(address) })])
-  )
+const price = Prices.use((prices) => prices.get("tea"))
 
-it.effect("a sale reaches the other node, and ends after 20 seconds", () =>
-  Effect.gen(function*() {
-    const [a, b] = yield* TestNodes.start([node("a", "10.0.0.1:7946"), node("b", "10.0.0.2:7946")])
-    const messages = yield* Context.get(b, News).subscribe({ onGap: Effect.fail })
+it.simulation(
+  "a sale reaches the other node, and ends after 20 seconds",
+  { nodes: 2, layer: App },
+  (sim) =>
+    Effect.gen(function*() {
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+      const messages = yield* sim.on("n1", News.use((news) => news.subscribe({ onGap: Effect.fail })))
 
-    yield* Context.get(a, News).publish("sale")
-    yield* Context.get(a, Prices).set("tea", 2, { timeToLive: "20 seconds" })
-    yield* TestClock.adjust("1 second")
-    assert.strictEqual(Option.getOrThrow(yield* Stream.runHead(messages)).payload, "sale")
-    assert.deepStrictEqual(yield* Context.get(b, Prices).get("tea"), Option.some(2))
+      yield* sim.on("n0", News.use((news) => news.publish("sale")))
+      yield* sim.on("n0", Prices.use((prices) => prices.set("tea", 2, { timeToLive: "20 seconds" })))
+      yield* sim.advance("1 second")
+      assert.strictEqual(Option.getOrThrow(yield* Stream.runHead(messages)).payload, "sale")
+      assert.deepStrictEqual(yield* sim.on("n1", price), Option.some(2))
 
-    yield* TestClock.adjust("20 seconds")
-    assert.deepStrictEqual(yield* Context.get(b, Prices).get("tea"), Option.none())
-  }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
+      yield* sim.advance("20 seconds")
+      assert.deepStrictEqual(yield* sim.on("n1", price), Option.none())
+    })
+)
