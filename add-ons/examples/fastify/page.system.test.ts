@@ -89,7 +89,7 @@ it.live.runIf(hasBrowser)(
 
         // If the processes did not share the count, the third one would serve five more coffees. The numbers are not
         // exact here, because on a loaded machine a process may get no answer from the others within 1 s, and then
-        // decides alone. `app.test.ts` checks the exact numbers.
+        // decides alone. `app.system.test.ts` checks the exact numbers.
         assert.isAtLeast(await orderUntilRefused(first), 5)
         assert.isBelow(await orderUntilRefused(third), 5)
         await third.getByText("Too many requests").waitFor()

@@ -1,4 +1,4 @@
-/** Jobs that are slow to stop, in virtual time. `promiseJobs.test.ts` has the jobs that are promises. */
+/** Jobs that are slow to stop, in virtual time. `promiseJobs.system.test.ts` has the jobs that are promises. */
 import { Lease } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import * as Fault from "@effect-gossip/testkit/Fault"
