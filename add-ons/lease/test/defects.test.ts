@@ -36,6 +36,20 @@ describe("a defect in a simulated node", () => {
     )
     assert.strictEqual(defectOf(exit).cause, bug)
   })
+
+  it("includes that of a finalizer that follows the error `Stopped`", () => {
+    const failAtAbort = ({ signal }: Lease.JobLease) =>
+      Effect.callback<never, Error>((resume) => {
+        const stopped = new Gossip.GossipError({ reason: new Gossip.Stopped() })
+        signal.addEventListener("abort", () => resume(Effect.fail(stopped)))
+      })
+    const job = Lease.withLease("leader", (lease) => Effect.ensuring(failAtAbort(lease), Effect.die(bug)))
+    const exit = Simulation.runSyncExit(
+      { nodes: 1, layer: App },
+      (sim) => Effect.andThen(program(Effect.forkScoped(job))(sim), sim.stop("n0"))
+    )
+    assert.strictEqual(defectOf(exit).cause, bug)
+  })
 })
 
 describe("an async job", () => {
