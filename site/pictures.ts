@@ -1,5 +1,5 @@
 /**
- * `pnpm pictures` takes the pictures of the playground and the dashboard, which the README and the home page show. It
+ * `pnpm pictures` takes the pictures of the playground and the dashboard, which the documents and the home page show. It
  * needs Chromium, and writes to `docs/images`.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"

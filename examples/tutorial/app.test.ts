@@ -10,6 +10,7 @@ it.simulation(
   { nodes: 2, layer: App },
   (sim) =>
     Effect.gen(function*() {
+      // Wait until the two nodes know each other.
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
       const messages = yield* sim.on("n1", News.use((news) => news.subscribe({ onGap: Effect.fail })))
 

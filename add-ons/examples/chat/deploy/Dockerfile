@@ -1,11 +1,11 @@
 # An image of the chat. In the root of the repository: docker build --file add-ons/examples/chat/deploy/Dockerfile --tag chat .
 FROM node:24-slim AS build
 WORKDIR /source
-# install before the sources are copied, so that a change of the sources does not download all packages again
+# fetch the packages before the sources are copied, so that a change of the sources does not download them again
 COPY package.json pnpm-lock.yaml pnpm-workspace.yaml ./
 RUN npx --yes pnpm@12.21.0 fetch
 COPY . .
-# this only links the packages of the workspace
+# this downloads nothing, and only links the packages
 RUN npx --yes pnpm@12.21.0 install --frozen-lockfile --offline
 RUN npx rolldown add-ons/examples/chat/main.ts --platform node --dir /bundle && cp add-ons/examples/chat/page.* /bundle
 

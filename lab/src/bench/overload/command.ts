@@ -97,12 +97,13 @@ export const overloadCommand = Command.make(
     json
   },
   Effect.fnUntraced(function*({ against, json, only, rounds, ...options }) {
+    const processesOf = (scenario: Scenario) => options.processes || defaultProcesses[scenario]
+    yield* checkNeighbourLimit(Math.max(...only.map(processesOf)))
     const builds: Record<string, Builds.Build> = { now: yield* Builds.ofWorkingTree }
     if (Option.isSome(against)) builds[against.value] = yield* Builds.ofCommit(against.value)
     const runs: Array<Run> = []
     for (const scenario of only) {
-      const processes = options.processes || defaultProcesses[scenario]
-      yield* checkNeighbourLimit(processes)
+      const processes = processesOf(scenario)
       const runBuild = Effect.fnUntraced(function*(build: Builds.Build, name: string) {
         const program = yield* build.program(Path.join(import.meta.dirname, "process.ts"))
         const figures = yield* runScenario(scenario, program, processes)
@@ -129,6 +130,7 @@ export const overloadCommand = Command.make(
     measures the idle CPU time, a message to all, and a kill. It needs 12 GB of memory.
 
   The figures include the 10 s after the last process is ready. The command needs Linux with
-  user namespaces, \`ip\` and \`taskset\`.`),
+  user namespaces, \`ip\` and \`taskset\`. Above 32 processes, it may ask you to raise a
+  limit of the kernel with \`sysctl\`.`),
   Command.withShortDescription("Start and deploy processes that lack CPU time, and run a hundred: about 25 minutes")
 )

@@ -1,5 +1,5 @@
 /**
- * The further operations and options that only the protocols of `core` use, such as broadcast and replication. Each
+ * The operations and options that only the protocols of `core` use, such as broadcast and replication. Each
  * interface here extends one in `Protocol.ts`.
  */
 import type { Address } from "../Address.ts"

@@ -6,9 +6,9 @@
  * 2. **A new node does not want the rumors from before its start.** It would never deliver them, and their transfer would
  *    delay current messages. So its digests state a maximum age, and the peer sends no older rumors. For example, a node
  *    that started 10 s ago states about 10.6 s, which includes a margin.
- * 3. **A node sends no rumor whose age is close to `settling` or to the retention.** Nodes disagree slightly about ages,
- *    so a rumor that is just old enough for a digest here may still be too young on the peer. The peer then has the
- *    rumor, although its digest leaves the rumor out.
+ * 3. **In answer to a digest, a node sends no rumor whose age is close to `settling` or to the retention.** Nodes disagree
+ *    slightly about ages, so a rumor that is just old enough for a digest here may still be too young on the peer. The
+ *    peer then has the rumor, although its digest leaves the rumor out.
  */
 import type { ItemIndex } from "../../reconciliation/itemIndex.ts"
 import type { Environment } from "./environment.ts"
