@@ -1,5 +1,5 @@
 import type * as Address from "@effect-gossip/core/Address"
-import { type Transport } from "@effect-gossip/core/Transport"
+import type { Transport } from "@effect-gossip/core/Transport"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -1,7 +1,6 @@
 /** Follows the advice in each row of the table of changes in `docs/changing-schemas.md`. */
 import { assert, describe, it } from "@effect/vitest"
 import { Schema } from "effect"
-// oxlint-disable-next-line imports/packages -- the test reads the guide
 import { readFileSync } from "node:fs"
 import { type Codec, everywhere, transfer } from "./transfer.ts"
 

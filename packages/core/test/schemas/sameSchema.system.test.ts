@@ -1,5 +1,4 @@
 /** With the same schema on both sides, a value arrives as it was written, or else the schema is refused at the start. */
-// oxlint-disable no-restricted-globals -- a `Date` is only data here
 // @effect-diagnostics anyUnknownInErrorContext:off
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"

@@ -42,7 +42,6 @@ const check = (frame: Uint8Array, { dropped, encoded, messages }: Frame.Decoded<
 }
 
 /** The CPU time of this thread, in milliseconds. Unlike the wall clock, it leaves out the waits of a busy machine. */
-// oxlint-disable-next-line no-restricted-globals -- measures CPU time
 const cpuTime = () => process.threadCpuUsage().user / 1000
 
 describe("Frame", () => {
