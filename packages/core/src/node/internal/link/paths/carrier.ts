@@ -1,7 +1,7 @@
 import type { Transport } from "../../../../transport/Transport.ts"
 
 /**
- * What carries the datagrams of the transport, which decides the remedy in a warning. With `Tls`, they travel on TCP
+ * The way in which the datagrams of a transport travel. It decides the remedy in a warning. With `Tls`, they travel on TCP
  * connections that their sender opens. A `Channel` comes from `Transport.fromMessages`, and has neither ports nor an MTU.
  */
 export type Carrier = "Udp" | "Tls" | "Channel"
