@@ -26,8 +26,8 @@ const maxValueSize = 256 * 1024
 type Writer = Parameters<Mutate>[1]
 
 /**
- * Opens a CRDT below `ReplicatedCrdt`, whose updates accept only the node itself as the writer. The collection accepts any
- * delta, so that one node can stand for thousands of processes.
+ * Opens the collection of a CRDT directly, because `ReplicatedCrdt` accepts only the node itself as the writer. The
+ * collection accepts any delta, so one node can stand for thousands of processes.
  */
 const open = Effect.fnUntraced(function*<S, A>(name: string, crdt: Crdt.Crdt<S, A>) {
   const { manager } = yield* Replication

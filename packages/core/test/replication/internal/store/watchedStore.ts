@@ -30,7 +30,7 @@ export const layerWatchedStore = (collection: string, { onCommit, onDamage, onLo
   return Layer.provide(Layer.effect(ReplicaStore.ReplicaStore, store), ReplicaStore.layerKeyValueStore({ onDamage }))
 }
 
-/** Counts the deltas of a CRDT, whose keys begin with "+". */
+/** Counts the deltas of a CRDT. The key of a delta begins with "+". */
 export const deltasIn = (records: Records): number => records.filter(([key]) => key[0] === "+".charCodeAt(0)).length
 
 /** Changes a disk as another program would. */
