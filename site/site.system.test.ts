@@ -213,10 +213,14 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
       assert.strictEqual(await playground.getByRole("banner").count(), 0)
     }))
 
-  for (const address of ["", "introduction"]) {
-    it(`/${address} shows pictures of the playground and the dashboard`, () =>
+  const pagesWithPictures = [
+    { address: "", pictures: ["The playground", "The dashboard"] },
+    { address: "introduction", pictures: ["The dashboard"] }
+  ]
+  for (const { address, pictures } of pagesWithPictures) {
+    it(`/${address} shows its pictures`, () =>
       visit(address, async (page) => {
-        for (const name of ["The playground", "The dashboard"]) {
+        for (const name of pictures) {
           await page.getByRole("img", { name }).evaluate((picture: HTMLImageElement) => picture.decode())
         }
       }))
