@@ -59,6 +59,26 @@ describe("presence", () => {
       }))
   })
 
+  it("all 10 nodes usually list an entry within 6 s after an outage of its owner, in which the rumor was lost", () => {
+    const timeToRepair = (seed: number) =>
+      Simulation.runSync({ nodes: 10, seed, layer: Players.layer }, (sim: Sim) =>
+        Effect.gen(function*() {
+          // Let the nodes become idle, and begin the outage at a different moment of their intervals in each run.
+          yield* sim.advance(15_000 + seed * 433)
+          const partition = yield* sim.partition(["n0"])
+          yield* players(sim, "n0", (players) => players.set("ada", 1))
+          yield* sim.advance("3 seconds")
+          yield* partition.heal
+          const healedAt = sim.now()
+          const lists = Effect.forEach(sim.running(), (name) => players(sim, name, (players) => players.entries))
+          const isComplete = Effect.map(lists, (lists) => lists.every(({ length }) => length === 1))
+          yield* sim.until(isComplete, { atMost: "1 minute", every: "100 millis" })
+          return sim.now() - healedAt
+        }))
+    const times = Array.from({ length: 15 }, (_, seed) => timeToRepair(seed)).sort((a, b) => a - b)
+    assert.isAtMost(times[7]!, 6000, `the median of ${times}`)
+  })
+
   it("an orderly leave costs each of 20 members at most 8.5 datagrams", { tags: "pinned-seed" }, () => {
     Simulation.runSync({ nodes: 20, seed: 1, layer: Players.layer }, (sim: Sim) =>
       Effect.gen(function*() {
