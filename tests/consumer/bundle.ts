@@ -1,4 +1,4 @@
-/** Bundles a program by the recipe in `docs/deploying.md`, and runs the bundle in a folder without `node_modules`. */
+/** Runs a program by two recipes in `docs/deploying.md`: as a bundle without `node_modules`, and by the `Dockerfile`. */
 import { Effect, FileSystem } from "effect"
 import * as Assert from "node:assert/strict"
 import { cpSync } from "node:fs"
@@ -31,27 +31,23 @@ export const checkRecipe = Effect.fnUntraced(function*(project: string) {
   yield* node.ended
 }, Effect.scoped)
 
-/** Does the steps of the guide's Dockerfile in a folder for each stage. Then runs its command, and `doctor` beside it. */
+/** Does the steps of the guide's Dockerfile in a new folder. Then runs its command, and `doctor` beside it. */
 export const checkDockerfile = Effect.fnUntraced(function*(project: string) {
   const fs = yield* FileSystem.FileSystem
   const [, dockerfile] = /```dockerfile\n(.*?)```/su.exec(read("docs/deploying.md"))!
-  yield* shell(project, "npm install --save-dev esbuild")
-  const stages: Array<string> = []
-  for (const line of dockerfile!.replaceAll("\\\n", "").split("\n")) {
+  const image = yield* fs.makeTempDirectoryScoped()
+  for (const line of dockerfile!.split("\n")) {
     const [instruction, ...words] = line.split(" ")
-    if (instruction === "FROM") stages.push(yield* fs.makeTempDirectoryScoped())
     // The remaining commands prepare a volume, and need root.
-    if (instruction === "RUN" && words[0]!.startsWith("np")) yield* shell(stages.at(-1)!, words.join(" "))
+    if (instruction === "RUN" && words[0] === "npm") yield* shell(image, words.join(" "))
     if (instruction !== "COPY") continue
-    const isFromBuild = words[0] === "--from=build"
-    const target = Path.join(stages.at(-1)!, words.at(-1)!)
-    for (const source of words.slice(isFromBuild ? 1 : 0, -1)) {
-      const from = isFromBuild ? source.replace("/app", stages[0]!) : Path.join(project, source)
+    const target = Path.join(image, words.at(-1)!)
+    for (const source of words.slice(0, -1)) {
       const to = target.endsWith(Path.sep) ? Path.join(target, source) : target
-      cpSync(from, to, { recursive: true, filter: (path) => Path.basename(path) !== "node_modules" })
+      const filter = (path: string) => Path.basename(path) !== "node_modules"
+      cpSync(Path.join(project, source), to, { recursive: true, filter })
     }
   }
-  const image = stages.at(-1)!
   const [main] = /(?<=^CMD \["node", ")[^"]+/mu.exec(dockerfile!)!
   const node = yield* start(Path.join(image, main), [], { ...variables(image), GOSSIP_NAME: "image" })
   yield* node.wrote(/image says: /u)

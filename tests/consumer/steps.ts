@@ -108,7 +108,7 @@ export const checkProject = Effect.fnUntraced(function*(project: string) {
 const testTool = /^(@effect-gossip\/testkit|@effect\/vitest|vitest|vite|rolldown|@(vitest|rolldown)\/.+)$/
 
 /**
- * Installs a copy of a project as the last stage of the Dockerfile in `docs/deploying.md` does. Checks that the copy has the command
+ * Installs a copy of a project as the Dockerfile in `docs/deploying.md` does. Checks that the copy has the command
  * `effect-gossip`, and none of the test tools that the project has.
  */
 export const checkProductionInstall = Effect.fnUntraced(function*(project: string) {
@@ -117,7 +117,7 @@ export const checkProductionInstall = Effect.fnUntraced(function*(project: strin
   for (const name of ["package.json", "package-lock.json", "vendor"]) {
     yield* fs.copy(Path.join(project, name), Path.join(image, name))
   }
-  const [install] = /(?<=^RUN )npm ci --omit.*/m.exec(read("docs/deploying.md"))!
+  const [install] = /(?<=^RUN )npm ci.*/m.exec(read("docs/deploying.md"))!
   yield* shell(image, install)
 
   const testToolsIn = (folder: string) =>
