@@ -27,6 +27,12 @@ export const causeOfStale = (
   return timestamp - wallClock > tolerance ? "Clock" : "Delay"
 }
 
+/**
+ * Returns whether an envelope may be older than this node's records of accepted envelopes. This process has never accepted
+ * such an envelope, so nothing shows that it is a copy.
+ */
+export const isBeforeRecords = ({ series, timestamp }: Opened): boolean => timestamp < series.notBefore
+
 /** Returns whether a proof that `prove` has just accepted shows that the two wall clocks differ by more than 30 s. */
 export const provesWrongClock = ({ timestamp }: Opened, { wallClock }: Times): boolean =>
   Math.abs(timestamp - wallClock) > tolerance

@@ -171,6 +171,35 @@ describe("a receiver of sealed datagrams", () => {
     assert.deepStrictEqual(server.numbers(), [2])
   })
 
+  for (const isProven of [false, true]) {
+    const when = isProven ? "after" : "before"
+    test(`only counts a datagram from just before its restart, if it reads it ${when} the sender's proof`, function*() {
+      const { inject, send, startServer } = yield* makePair()
+      const early = send(1)
+      const server = yield* startServer(20)
+      if (isProven) send(2)
+      inject(early)
+      assert.notInclude(server.numbers(), 1)
+      assert.deepStrictEqual([server.refusals, server.warnings], [["Replay"], []])
+    })
+  }
+
+  test("warns of a copy of an accepted datagram, also in its first seconds", function*() {
+    const { inject, send, server } = yield* makePair()
+    inject(send(1))
+    assert.deepStrictEqual([server.numbers(), server.refusals], [[1], ["Replay"]])
+    assert.include(server.warnings[0], "replays recorded traffic")
+  })
+
+  test("warns of a recording that is a minute older than its restart", function*() {
+    const { inject, send, startServer } = yield* makePair()
+    const recorded = send(1)
+    const server = yield* startServer(60_000)
+    inject(recorded)
+    assert.isEmpty(server.received)
+    assert.include(server.warnings.join(), "replays recorded traffic")
+  })
+
   test("reports no replay if a lost challenge has held a datagram back", function*() {
     const { inject, send, server, wire } = yield* makePair()
     wire.isCut = true
