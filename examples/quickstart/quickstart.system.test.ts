@@ -26,7 +26,12 @@ it.live("three processes show the output of the README before and after a kill, 
     for (const terminal of [a, b]) {
       yield* terminal.signal("SIGINT")
       assert.strictEqual(yield* terminal.ended, 130)
-      assert.notMatch(yield* terminal.stdout, /ERROR|member [ab] .* died/)
+      const output = yield* terminal.stdout
+      assert.notMatch(output, /member [ab] .* died/)
+      assert.match(output, /INFO .*this node has .*stopped/)
+      // A busy machine can stall a process, and that warning is then true.
+      const isAlarm = (line: string) => /WARN|ERROR/.test(line) && !line.includes("this process stood still")
+      assert.deepStrictEqual(output.split("\n").filter(isAlarm), [])
     }
   }).pipe(Effect.provide(NodeServices.layer)))
 

@@ -1,0 +1,130 @@
+/** What a node logs when it stops, and when the other nodes have stopped. */
+import { Membership, Topic } from "@effect-gossip/core"
+import { Fault } from "@effect-gossip/testkit"
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Carts, fill, protocols, run, size } from "../support/deploys.ts"
+
+class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
+
+const layer = Layer.merge(Carts.layer, News.layer)
+const publish = News.use((news) => news.publish("hello"))
+
+describe("the last node", () => {
+  it("stops without a warning if its last peer has left, although another node was killed earlier", () =>
+    run(
+      { nodes: 3, layer },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("5 seconds")
+        yield* sim.kill("n2")
+        yield* sim.advance("10 seconds")
+        yield* sim.on("n0", Effect.andThen(fill(1), publish))
+        yield* sim.stop("n0")
+        yield* sim.stop("n1")
+        assert.deepStrictEqual(lines, [])
+      })
+    ))
+
+  it("warns at its stop if a firewall has cut it off, although another node has left earlier", () =>
+    run(
+      { nodes: 3, layer },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("5 seconds")
+        yield* sim.stop("n2")
+        yield* sim.advance("5 seconds")
+        yield* sim.inject([Fault.blockUdp(["n0"]), Fault.rejectTcp(["n0"])])
+        yield* sim.advance("90 seconds")
+        yield* sim.on("n0", fill(1))
+        yield* sim.stop("n0")
+        assert.strictEqual(yield* sim.on("n1", size), 0)
+        assert.match(lines.join("\n"), /^Warn no member stays to take over .*Carts/m)
+      })
+    ))
+
+  it.each(Object.entries(protocols))("does not warn that it runs alone after a scale-down, with %s", (_, parts) =>
+    run(
+      { nodes: 3, layer, parts, gossip: { seeds: ["n0", "n1", "n2"] } },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("10 seconds")
+        const linesOfStart = lines.length
+        yield* sim.stop("n2")
+        yield* sim.stop("n1")
+        yield* sim.advance("2 minutes")
+        assert.deepStrictEqual(lines.slice(linesOfStart), [])
+      })
+    ))
+
+  it("warns that it runs alone if its last peer leaves during a partition", () =>
+    run(
+      { nodes: 5, layer, gossip: { seeds: ["n0", "n2", "n3"] } },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("10 seconds")
+        yield* sim.partition(["n0", "n1"])
+        yield* sim.advance("5 minutes")
+        yield* sim.stop("n1")
+        yield* sim.advance("2 minutes")
+        assert.lengthOf(lines.filter((line) => line.includes("runs alone")), 1)
+      })
+    ))
+})
+
+describe("the last line of a node's log", () => {
+  const options = { nodes: 2, layer, minimumLogLevel: "Info" } as const
+  const stopped = "Info this node has stopped"
+  const handedOff = "Info this node has handed data to another member, and has stopped"
+  const stopsIn = (lines: ReadonlyArray<string>) => lines.filter((line) => line.includes("has stopped"))
+
+  const writes: Record<string, Effect.Effect<unknown, object, Carts | News>> = {
+    "a map": fill(1),
+    "a message": publish
+  }
+  for (const [data, write] of Object.entries(writes)) {
+    it(`says whether a member has taken ${data}`, () =>
+      run(
+        options,
+        Effect.fnUntraced(function*(sim, lines) {
+          yield* sim.advance("3 seconds")
+          yield* sim.on("n0", write)
+          yield* sim.stop("n0")
+          yield* sim.stop("n1")
+          assert.deepStrictEqual(stopsIn(lines), [handedOff, stopped])
+          assert.strictEqual(lines.at(-1), stopped)
+        })
+      ))
+  }
+
+  it("mentions the handoff of a leave that was a minute before the stop", () =>
+    run(
+      options,
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("3 seconds")
+        yield* sim.on("n0", Effect.andThen(fill(1), Membership.Membership.use((membership) => membership.leave)))
+        yield* sim.advance("1 minute")
+        yield* sim.stop("n0")
+        assert.deepStrictEqual(stopsIn(lines), [handedOff])
+      })
+    ))
+
+  it("mentions no handoff that has failed", () =>
+    run(
+      options,
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("3 seconds")
+        yield* sim.partition(["n0"])
+        yield* sim.on("n0", fill(1))
+        yield* sim.stop("n0")
+        assert.deepStrictEqual(stopsIn(lines), [stopped])
+      })
+    ))
+
+  it.each(["kill", "crash"] as const)("does not claim a stop after a %s", (end) =>
+    run(
+      options,
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("3 seconds")
+        yield* sim[end]("n0")
+        yield* sim.advance("1 minute")
+        assert.deepStrictEqual(stopsIn(lines), [])
+      })
+    ))
+})
