@@ -148,7 +148,7 @@ describe("with other discovery", () => {
     Effect.gen(function*() {
       const Parts = Layer.mergeAll(Discovery.layerEffect(Effect.succeed([])), Heartbeat.layer(), LeaseStore.layerMemory)
       const node = yield* start(Layer.provide(withLeases(Node(loopback)), Parts), { NODE_ENV: "production" })
-      assert.include(node.lines.join(), "membership: custom, protection: none, discovery: custom, leases: custom")
+      assert.include(node.lines.join(), "membership: Heartbeat, protection: none, discovery: custom, leases: custom")
       assert.deepStrictEqual(yield* acquire(node), ["job"])
     }))
 

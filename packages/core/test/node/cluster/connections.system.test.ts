@@ -168,6 +168,18 @@ describe("calls over a broken link", () => {
       )
   )
 
+  it("warn without a repetition if a firewall rejects their connection", () =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ put, seen, sim }) {
+        yield* sim.inject(Fault.rejectTcp(["n1"]))
+        yield* Effect.ignore(put(0))
+        const warning = seen.warnings.find((line) => line.startsWith("calls from n0 do not reach the member n1"))!
+        assert.lengthOf(warning.match(/reach/g)!, 1, warning)
+        assert.lengthOf(warning.match(/:7946/g)!, 1, warning)
+      })
+    ))
+
   it("do not run after their timeout, when the link returns after minutes", () =>
     run(
       {},

@@ -16,6 +16,14 @@ import type { NameConflicts } from "./nameConflicts.ts"
 const maxRefutations = 3
 const window = 30_000
 
+/** What the log says about each kind of false update. */
+const falseClaims: Record<MemberUpdate["_tag"], string> = {
+  Alive: "a member has a record of another process with this node's name",
+  Suspect: "a member suspects that this node has failed",
+  Dead: "a member lists this node as dead",
+  Left: "a member believes that this node has left"
+}
+
 export class Refutation {
   readonly state: MembershipState
   readonly #handlers: Handlers
@@ -69,10 +77,7 @@ export class Refutation {
       if (count > maxRefutations) return
     }
     context.count(MembershipMetrics.refutations, { update: update._tag })
-    context.log(
-      "Info",
-      `refuting an update that says this node is ${update._tag.toLowerCase()} in incarnation ${update.incarnation}`
-    )
+    context.log("Info", `${falseClaims[update._tag]}, so this node tells the cluster that it is running`)
     this.announceAlive(update.incarnation + 1)
     this.#handlers.onRefuted(update)
   }

@@ -22,7 +22,7 @@ describe("a node", () => {
       assert.strictEqual(node.statusOf(0), "Alive")
       assert.strictEqual(node.incarnationOf(0), wallClock + 1)
       assert.strictEqual(node.countOf(`refutations ${self()[update]._tag}`), 1)
-      assert.match(node.logs[0]!, new RegExp(`^Info: refuting an update that says this node is ${update} `))
+      assert.match(node.logs[0]!, new RegExp(`^Info: a member .*${update}.*, so this node tells the cluster`))
       assert.include(node.eventTags, "Updated n0")
       node.receive(self()[update])
       assert.strictEqual(node.incarnationOf(0), wallClock + 1)
