@@ -7,6 +7,7 @@ import { Cache, Effect, type Layer, Schema, type Scope } from "effect"
 import { loadSample, runInBackground, settle, threeNodes } from "./support.ts"
 
 const guide = "docs/topics.md"
+const reference = "docs/reference/topics.md"
 
 // These services have the names and schemas of those in the samples, so the tests and the samples share their messages.
 class UserChanged extends Topic.Service<UserChanged>()("app/UserChanged", {
@@ -52,7 +53,7 @@ class FakeSocket {
 const notifying = await loadSample<{
   Notifications: typeof Notifications
   forwardToSocket: (userId: string, socket: FakeSocket) => Effect.Effect<void, Error, Notifications>
-}>(guide, "socket.terminate()", ["Notifications", "forwardToSocket"])
+}>(reference, "socket.terminate()", ["Notifications", "forwardToSocket"])
 
 describe("Invalidate a cache in all processes", () => {
   const options = { ...threeNodes, layer: caching.App }

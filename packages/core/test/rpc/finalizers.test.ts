@@ -1,4 +1,4 @@
-/** Processes that hand their items over in a finalizer, as `docs/membership.md` describes. */
+/** Processes that hand their items over in a finalizer, as `docs/reference/membership.md` describes. */
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
