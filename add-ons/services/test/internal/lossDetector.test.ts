@@ -46,3 +46,16 @@ it.each([
   const events = { 0: unlist(), 20: list(0, 1, "c"), [restartAt]: list(0, 2) }
   assert.deepStrictEqual(drops(events, restartAt + 100), expected)
 })
+
+it.each([
+  ["accepts a pause of this node of 30 s", 30_000, false],
+  ["drops once after this node was paused for more than 30 s", 30_001, true]
+])("%s", (_, pause, mustDrop) => {
+  const detector = new LossDetector()
+  detector.markSynced(0)
+  // The first call comes late, but it has no earlier call from which a pause could be measured.
+  const pausedAt = 100_000
+  assert.isFalse(detector.takeLoss(pausedAt))
+  assert.strictEqual(detector.takeLoss(pausedAt + pause), mustDrop)
+  assert.isFalse(detector.takeLoss(pausedAt + pause + 1000))
+})

@@ -283,6 +283,25 @@ describe("Transport.fromMessages with a `send` that waits", () => {
       yield* TestClock.adjust("1 second")
       assert.include(calls, "healthy:1 9")
     }))
+
+  it.effect("refuses messages for a further peer while 4096 peers have unsent messages", () =>
+    Effect.gen(function*() {
+      const { calls, transport } = yield* withWait(Effect.void)
+      // The queues stay full until this fiber yields, because the transport calls `send` from other fibers.
+      for (let port = 1; port <= 4096; port++) {
+        transport.send(Address.fromStringUnsafe(`peer:${port}`), Uint8Array.of(1))
+      }
+      transport.send(healthy, Uint8Array.of(2))
+      transport.send(Address.fromStringUnsafe("peer:1"), Uint8Array.of(3))
+      yield* TestClock.adjust("1 second")
+      assert.notInclude(calls, "healthy:1 2")
+      assert.include(calls, "peer:1 1,3", "a peer that has a queue gets further messages")
+      assert.lengthOf(calls, 4096)
+
+      transport.send(healthy, Uint8Array.of(4))
+      yield* TestClock.adjust("1 second")
+      assert.strictEqual(calls.at(-1), "healthy:1 4")
+    }))
 })
 
 describe("Transport.fromMessages when a batch arrives", () => {
