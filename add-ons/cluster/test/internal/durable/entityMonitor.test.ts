@@ -94,7 +94,10 @@ test(
     const series = (yield* sim.on("n0", Metric.snapshot)).filter(({ attributes }) => attributes?.["type"] === "Room")
     const stateOf = (metric: { readonly id: string }) => series.find(({ id }) => id === metric.id)?.state
     assert.include(stateOf(Metrics.active), { value: 1 })
-    assert.include(stateOf(Metrics.commitTime), { count: 2, sum: commitMillis / 1000 })
+    const commitTime = stateOf(Metrics.commitTime) as Metric.HistogramState
+    assert.strictEqual(commitTime.count, 2)
+    // The metric adds seconds and the status adds milliseconds, so the two sums can differ by a rounding error.
+    assert.closeTo(commitTime.sum, commitMillis / 1000, 1e-9)
   })
 )
 

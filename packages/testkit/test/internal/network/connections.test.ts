@@ -2,6 +2,7 @@ import type { Connection } from "@effect-gossip/core/Transport"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import * as Num from "effect/Number"
 import * as Queue from "effect/Queue"
 import * as Scope from "effect/Scope"
 import * as Socket from "effect/socket/Socket"
@@ -146,7 +147,15 @@ describe("the speed of a simulated connection", () => {
 
   test("is close to the formula of Mathis at 1% loss", function*({ connect }) {
     const bytesPerMilli = 1448 / 20 * 1.22 / Math.sqrt(0.01)
-    assert.approximately(3_000_000 / (yield* (yield* connect).transfer(3_000_000)) / bytesPerMilli, 1.2, 0.6)
+    const { transfer } = yield* connect
+    // The formula describes the average of a long connection. So leave out the first 12 MB, because a slow start with a
+    // late first loss can be seven times as fast, and then measure 60 MB, which have about 400 losses.
+    const size = 3_000_000
+    yield* Effect.replicateEffect(transfer(size), 4)
+    const durations = yield* Effect.replicateEffect(transfer(size), 20)
+    const measured = durations.length * size / Num.sumAll(durations)
+    // The formula assumes that a loss halves the window. The simulation keeps 70% of it, and so is 1.4 times as fast.
+    assert.approximately(measured / bytesPerMilli, 1.4, 0.2)
   }, { link: { loss: 0.01 } })
 
   test("costs few timers for a megabyte", function*({ connect }) {
