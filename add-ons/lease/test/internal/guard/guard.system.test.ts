@@ -55,7 +55,9 @@ describe("new nodes with another store", () => {
       Effect.gen(function*() {
         yield* sim.advance("2 seconds")
         for (const name of green) yield* sim.join(name)
-        yield* sim.advance("10 seconds")
+        // A new node normally finds the old ones in one of its checks of the first 9 s, and its lease ends 1 s later.
+        // The next two checks follow after about 12 and 16 s.
+        yield* sim.advance("20 seconds")
         assert.deepStrictEqual(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), blue)
         assert.isEmpty(yield* Effect.filter(green, (name) => sim.peek(name, holds)))
       }))
