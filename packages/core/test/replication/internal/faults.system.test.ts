@@ -15,7 +15,8 @@ describe("replicas under faults", () => {
 describe("the search", () => {
   for (const { finds, from = 0, name, plant } of bugs) {
     it(`finds the planted bug: ${name}`, () => {
-      const found = during(plant, () => search(from, 1000))
+      // A bug can also cause other problems, which end a run early. The search then continues with the next seed.
+      const found = during(plant, () => search(from, 1000, finds))
       assert.match(found?.problems[0] ?? "nothing", finds)
     }, 60_000)
   }
