@@ -13,7 +13,9 @@ const violated = (cause: Cause.Cause<unknown>): string => {
   return error.reason.invariant
 }
 
-describe("a search finds a planted bug and replays it", () => {
+// The numbers in `bugs.ts` hold for the default seeds. With other seeds, a search can need more runs, or the bug can
+// violate another invariant first.
+describe("a search finds a planted bug and replays it", { tags: "pinned-seed" }, () => {
   for (const bug of bugs) {
     it(`${bug.name}: within ${bug.seeds} seeds`, () => {
       const found = find(bug, scaled(0, 300))
