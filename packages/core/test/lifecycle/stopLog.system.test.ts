@@ -1,11 +1,13 @@
 /** What a node logs when it stops, and when the other nodes have stopped. */
-import { Membership, Topic } from "@effect-gossip/core"
+import { Membership, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Carts, fill, protocols, run, size } from "../support/deploys.ts"
 
 class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
+
+class Notes extends ReplicatedMap.Service<Notes>()("test/Notes", { key: Schema.Int, value: Schema.String }) {}
 
 const layer = Layer.merge(Carts.layer, News.layer)
 const publish = News.use((news) => news.publish("hello"))
@@ -37,6 +39,21 @@ describe("the last node", () => {
         yield* sim.on("n0", fill(1))
         yield* sim.stop("n0")
         assert.strictEqual(yield* sim.on("n1", size), 0)
+        assert.match(lines.join("\n"), /^Warn no member stays to take over .*Carts/m)
+      })
+    ))
+
+  it("warns at its stop if it has had no time to ask the dead members, although its last peer has left", () =>
+    run(
+      { nodes: 5, layer, gossip: { leaveTimeout: "400 millis" } },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("10 seconds")
+        yield* sim.partition(["n0", "n1"])
+        yield* sim.advance("5 minutes")
+        yield* sim.on("n0", fill(1))
+        yield* sim.stop("n1")
+        yield* sim.stop("n0")
+        assert.strictEqual(yield* sim.on("n2", size), 0)
         assert.match(lines.join("\n"), /^Warn no member stays to take over .*Carts/m)
       })
     ))
@@ -113,6 +130,20 @@ describe("the last line of a node's log", () => {
         yield* sim.partition(["n0"])
         yield* sim.on("n0", fill(1))
         yield* sim.stop("n0")
+        assert.deepStrictEqual(stopsIn(lines), [stopped])
+      })
+    ))
+
+  it("mentions no handoff if that of another map has failed", () =>
+    run(
+      options,
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.advance("20 seconds")
+        yield* sim.on("n0", fill(1))
+        // No other node has opened this map, so none takes it.
+        yield* sim.on("n0", Effect.provide(Notes.use((notes) => notes.set(1, "milk")), Notes.layer))
+        yield* sim.stop("n0")
+        assert.match(lines.join("\n"), /could not hand off test\/Notes/)
         assert.deepStrictEqual(stopsIn(lines), [stopped])
       })
     ))

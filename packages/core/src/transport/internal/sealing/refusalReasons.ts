@@ -28,7 +28,7 @@ export const causeOfStale = (
 }
 
 /**
- * Returns whether an envelope may be older than this node's records of accepted envelopes. This process has never accepted
+ * Returns whether an envelope may be older than this node's records of accepted envelopes. The node has no record of
  * such an envelope, so nothing shows that it is a copy.
  */
 export const isBeforeRecords = ({ series, timestamp }: Opened): boolean => timestamp < series.notBefore
