@@ -10,8 +10,8 @@
  *   then, and the rumors that it must deliver are too young to expire.
  * - Later, the node pauses after each comparison that it has started, and after each one that it has accepted. The two
  *   pauses are separate, because nodes that are all behind would otherwise only start comparisons, and accept none.
- *   The node always continues a running comparison, however late it reads the peer's answer. It also always answers
- *   a peer that has so few rumors that one digest lists them all.
+ *   These pauses do not stop a running comparison, however late the node reads the peer's answer. Nor do they stop the
+ *   answer to a peer that has so few rumors that one digest lists them all.
  */
 import type { Address } from "../../Address.ts"
 import { isFireAndForget } from "../fireAndForget.ts"
@@ -57,13 +57,13 @@ export class ComparisonLimits {
     return [...topics ?? []].some(([topic, { kind }]) => kind === antiEntropyOnly && !isFireAndForget(topic))
   }
 
-  /** Returns whether the node may start a comparison now. The option `pacing` can also forbid that. */
+  /** Like `admitStep("start")`, but also refuses while the option `pacing` has paused anti-entropy. */
   admitStart(): boolean {
     if (this.#environment.options.pacing?.isAntiEntropyPaused?.() === true) return false
     return this.admitStep("start")
   }
 
-  /** Returns whether `compareNow` has rumors to compare, and is within its quota. If so, the comparison is counted. */
+  /** Returns whether the store has rumors, and `compareNow` is within its quota. If so, the call counts against that quota. */
   admitExtraComparison(): boolean {
     this.#resetQuotasIfDue()
     if (this.#environment.store.isEmpty || this.#extraComparisons >= maxExtraComparisons) return false
@@ -71,9 +71,9 @@ export class ComparisonLimits {
     return true
   }
 
-  /** Returns whether the node may answer this digest now. If so, the answer counts against the quota of the peer. */
+  /** Returns whether the node may answer this digest now. If so, the digest counts against the quota of the peer. */
   admitAnswer(digest: RumorDigest, peer: Address): boolean {
-    // A digest with ranges continues a comparison, or opens a small one that needs no further digest.
+    // A digest with ranges continues a comparison, or opens a small one that lists all ids.
     if (!this.admitStep(digest.ranges === undefined ? "accept" : "continue")) return false
     this.#resetQuotasIfDue()
     if (this.#answers.take(peer)) return true
@@ -81,7 +81,10 @@ export class ComparisonLimits {
     return false
   }
 
-  /** Returns whether the node may take this step of a comparison now. If so, the next pause begins. */
+  /**
+   * Returns whether the node may take this step of a comparison now. A node that keeps up with its inputs always may. If a
+   * node that is behind may `start` or `accept` a comparison, its next pause for that step begins.
+   */
   admitStep(step: Step): boolean {
     const { clock: { now }, context, options: { retention } } = this.#environment
     if (context.timeBehind() <= maxAgeDifference) return true

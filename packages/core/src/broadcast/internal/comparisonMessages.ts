@@ -17,15 +17,18 @@ export type RumorDigest = typeof Wire.RumorDigest.Type
 /** Whether the sender of a digest `wants` the rumors that it lacks, and whether it `offers` those that its peer lacks. */
 type Direction = Pick<RumorDigest, "wants" | "offers">
 
-/** A digest lists the rumor ids if there are at most this many, so that the peer can answer with rumors at once. */
+/**
+ * The first digest lists the rumor ids if there are at most this many, so that the peer can answer with rumors at once.
+ * The same limit applies to each range in the digest with which a new node pulls.
+ */
 const maxInlineIds = 32
 
 /** Upper bound for the size of a digest without its ranges, in bytes. */
 const maxDigestSize = 54
 
 /**
- * Maximum number of ranges in an answer. These ranges need about 9 kB. The two nodes compare the remaining ranges in
- * the next interval.
+ * Maximum number of ranges in an answer. These ranges need about 9 kB. The remaining ranges are left to a later
+ * comparison.
  */
 const maxRanges = 64
 
@@ -37,7 +40,8 @@ interface RemoteOnly {
 
 /**
  * Compares the ranges of a peer's digest with the rumors of this node. Returns the ids that only this node has
- * (`localOnly`), those that only the peer has (`remoteOnly`), and the ranges to compare next (`unresolved`).
+ * (`localOnly`), those that only the peer has (`remoteOnly`), and the ranges to compare next (`unresolved`). Skips the
+ * remaining ranges if the digest costs too much CPU time.
  */
 export const findDifferences = (settled: ItemIndex<number>, ranges: Uint8Array) => {
   const localOnly: Array<number> = []
@@ -117,8 +121,9 @@ export class ComparisonSender {
   }
 
   /**
-   * Requests rumors by their ids. A new node would also fetch the rumors from before its start in this way. So it sends
-   * another digest of their ranges instead, which states its maximum age.
+   * Asks the peer for the rumors that this node lacks, normally by their ids. But a new node does not want the rumors from
+   * before its start (`comparedAges.ts`), and an id does not show the age. So such a node sends another digest of the
+   * ranges, which states its maximum age.
    */
   pull(from: Address, settled: ItemIndex<number>, { ids, paths }: RemoteOnly): void {
     if (ids.length === 0) return
@@ -136,7 +141,7 @@ export class ComparisonSender {
     return rotateAtRandom(this.#environment.context.random, paths).slice(0, maxRanges)
   }
 
-  /** Sends the rumors with these ids, as far as the store still holds them. */
+  /** Sends the rumors with these ids, if the store still holds them. */
   #sendRumors(to: Address, ids: ReadonlyArray<number>): void {
     const { sender, store } = this.#environment
     const rumors = []
