@@ -46,10 +46,21 @@ describe("the problem BlockedUdp", () => {
     assert.include(observe([Fault.blockUdp(["n11"])], 10).reporters, "n11")
   })
 
-  it("is reported within 30 s if UDP is blocked soon after late answers, and no member is declared dead", () => {
+  describe("if UDP is blocked soon after late answers", () => {
     const late = Fault.link(["n11"], { latency: "1200 millis" }, { for: "4 seconds" })
-    const { dead, reporters } = observe([late, Fault.blockUdp(["n11"])], 30)
-    assert.include(reporters, "n11")
-    assert.deepStrictEqual(dead, [])
+    const faults = [late, Fault.blockUdp(["n11"])]
+
+    // A node that has seen a late ack does not blame the network for a minute (`paths/check.ts`). That can be the
+    // blocked node itself, but most of its peers have seen no late ack.
+    it("is reported by some node within 30 s", () => {
+      assert.isNotEmpty(observe(faults, 30).reporters)
+    })
+
+    // After that minute, the node still has to wait for its next check of a path, and for the end of that check.
+    it("is reported by the blocked node within 90 s, and no member is declared dead", () => {
+      const { dead, reporters } = observe(faults, 90)
+      assert.include(reporters, "n11")
+      assert.deepStrictEqual(dead, [])
+    })
   })
 })

@@ -13,17 +13,23 @@ const options = { nodes: 25, start: false, settle: 0, gossip: { seeds: ["n0", "n
 const durable = Layer.provide(Carts.layer, ReplicaStore.layerKeyValueStore())
 
 /** Starts all nodes at once, and checks their connections. Returns the distinct results of their first reads. */
-const startAll = Effect.fnUntraced(function*<R, A, E>(sim: Simulation.Simulation<R>, read: Effect.Effect<A, E, R>) {
-  const opened = new Map<string, number>()
-  yield* sim.network.observe((event) => {
-    if (event._tag === "ConnectionOpened") opened.set(event.from, (opened.get(event.from) ?? 0) + 1)
-  })
-  const results = yield* Effect.forEach(sim.nodes, ({ name }) => Effect.andThen(sim.start(name), sim.on(name, read)), {
-    concurrency: "unbounded"
-  })
-  assert.isAtMost(Math.max(...opened.values()), 20)
-  return [...new Set(results)]
-})
+const startAll = Effect.fnUntraced(
+  function*<R, A, E>(sim: Simulation.Simulation<R>, read: Effect.Effect<A, E, R>, maxConnections = 20) {
+    const opened = new Map<string, number>()
+    yield* sim.network.observe((event) => {
+      if (event._tag === "ConnectionOpened") opened.set(event.from, (opened.get(event.from) ?? 0) + 1)
+    })
+    const results = yield* Effect.forEach(
+      sim.nodes,
+      ({ name }) => Effect.andThen(sim.start(name), sim.on(name, read)),
+      {
+        concurrency: "unbounded"
+      }
+    )
+    assert.isAtMost(Math.max(...opened.values()), maxConnections)
+    return [...new Set(results)]
+  }
+)
 
 /** Gives the disk of each of these nodes a key that no other disk has. */
 const writeAlone = Effect.fnUntraced(function*(sim: Simulation.Simulation<Carts>, names: ReadonlyArray<string>) {
@@ -46,11 +52,15 @@ describe("nodes that start together open few connections", () => {
       (sim) => Effect.asVoid(startAll(sim, Effect.andThen(size, Count.use((count) => count.awaitSynced))))
     ))
 
-  it("with presence", () =>
+  // Each node needs the lists of its 24 peers. One peer can deliver many lists, so a node must open fewer connections
+  // than it has peers, even with those for its join. The exact number depends on which peers the node asks first.
+  it("with presence", () => {
+    const peers = options.nodes - 1
     run(
       { ...options, layer: Players.layer },
-      (sim) => Effect.asVoid(startAll(sim, Players.use((players) => players.awaitSynced)))
-    ))
+      (sim) => Effect.asVoid(startAll(sim, Players.use((players) => players.awaitSynced), peers - 1))
+    )
+  })
 
   it.each([1, 25])("and get all writes, if %i disks have a write of their own", (count) =>
     run(

@@ -426,6 +426,10 @@ describe("gaps", () => {
         yield* sim.advance("30 seconds")
         yield* sim.heal
         yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
+        // When the first member returns, n0 publishes an empty batch. If that member is n2, then n1 misses the batch,
+        // and the next message would wait for its repair. So give the repair time. A wait for the message 1 would still
+        // be noticed, because it lasts for the `gapTimeout` of 5 s.
+        yield* sim.advance("1 second")
         yield* publish(sim, "n0", [2])
         yield* sim.advance(10)
         assert.deepStrictEqual(log, [2])

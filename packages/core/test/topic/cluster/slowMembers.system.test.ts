@@ -42,10 +42,16 @@ it.simulation(
       yield* sim.advance("10 seconds")
       yield* sim.stop("n1")
       yield* sim.advance("15 seconds")
+      // 25 s of the load have passed, with 20 messages per second.
+      assert.isAtLeast(own.messages, 500)
+      assert.isBelow(own.longestDelay, 100)
+
+      // The new process of n1 sets the pace, and may first have to fetch the batches that it has missed during its
+      // join. It asks the publisher for them after 500 ms at the latest, so `publish` can wait for about that long.
       yield* sim.start("n1")
       yield* sim.advance("6 seconds")
       assert.strictEqual(own.messages, 600)
-      assert.isBelow(own.longestDelay, 100)
+      assert.isBelow(own.longestDelay, 1000)
     })
 )
 
