@@ -77,15 +77,20 @@ it.simulation(
     })
 )
 
-it.effect("under TestClock, the error names the cause if tryOn skips a check that yields often", () =>
-  Effect.gen(function*() {
-    const entries = Prices.use((prices) => prices.entries)
-    const invariant = Invariant.always("has prices", (sim: Sim) => Effect.asVoid(sim.tryOn("n0", entries)))
-    const fill = Prices.use((prices) => prices.setAll(Array.from({ length: 1100 }, (_, key) => [`${key}`, 1])))
-    const options = { nodes: 1, layer: Prices.layer, invariants: [invariant] }
-    const error = yield* Effect.flip(Simulation.runEffect(options, (sim) => sim.on("n0", fill)))
-    assert.match(error.message, /Under `TestClock`, an effect that yields often is skipped/)
-  }))
+// The seed is pinned, because with some seeds the node answers the last check in time, and the simulation rightly passes.
+it.effect(
+  "under TestClock, the error names the cause if tryOn skips a check that yields often",
+  () =>
+    Effect.gen(function*() {
+      const entries = Prices.use((prices) => prices.entries)
+      const invariant = Invariant.always("has prices", (sim: Sim) => Effect.asVoid(sim.tryOn("n0", entries)))
+      const fill = Prices.use((prices) => prices.setAll(Array.from({ length: 1100 }, (_, key) => [`${key}`, 1])))
+      const options = { nodes: 1, layer: Prices.layer, invariants: [invariant] }
+      const error = yield* Effect.flip(Simulation.runEffect(options, (sim) => sim.on("n0", fill)))
+      assert.match(error.message, /Under `TestClock`, an effect that yields often is skipped/)
+    }),
+  { tags: "pinned-seed" }
+)
 
 it.simulation(
   "a defect in a fiber that the application has forked does not fail the test",
