@@ -6,12 +6,24 @@ import * as Plant from "../../../../packages/core/test/planted/plant.ts"
 import { bugs } from "./bugs.ts"
 import { makeTotals, program } from "./program.ts"
 import { cluster, faults, layerOf } from "./search.ts"
+import type { Troubles } from "./troubles.ts"
+import { Alarm, mailboxCapacity, Mailer } from "./workers.ts"
 
 it("durable entities lose and repeat nothing, and stay isolated, through faults and deploys", () => {
   const totals = makeTotals()
-  // Seeds 1 and 7 draw both kinds of kills, and hanging timers. Seed 0 draws neither, so more of its calls get answers.
-  const found = Simulation.explore({ ...cluster, faults, seeds: [0, 1, 7], maxShrinks: 20, program: program(totals) })
-  assert.strictEqual(found._tag, "Passed", Simulation.format(found))
+  // The troubles are fixed, because three random draws can lack kills or hanging timers. The first run has neither, so
+  // more of its calls get answers.
+  const hanging = mailboxCapacity + 6
+  const runs: ReadonlyArray<Troubles> = [
+    { lockedRow: Mailer },
+    { killingCall: Mailer, hanging },
+    { killingTimer: Mailer, killingCall: Mailer, lockedRow: Alarm, hanging }
+  ]
+  for (const [seed, troubles] of runs.entries()) {
+    const search = { ...cluster, faults, seeds: [seed], maxShrinks: 20, program: program(totals, troubles) }
+    const found = Simulation.explore(search)
+    assert.strictEqual(found._tag, "Passed", Simulation.format(found))
+  }
   assert.isAbove(totals.answers, totals.calls / 2)
   assert.isAbove(totals.timers, 10)
   assert.isAbove(totals.deletions, 0)
@@ -21,7 +33,8 @@ it("durable entities lose and repeat nothing, and stay isolated, through faults 
   assert.isAbove(totals.hanging, 0)
 })
 
-it.each(Object.entries(bugs))("the search finds that %s", (_, bug) => {
+// A bug has several symptoms, and the seed decides which one comes first. `bugs.ts` records the result of one seed.
+it.each(Object.entries(bugs))("the search finds that %s", { tags: "pinned-seed" }, (_, bug) => {
   const { plant = Plant.all(), problem, seed: first = 0, store, troubles = {} } = bug
   const problems: Array<string> = []
   // a failed run would start further runs that shrink its faults
