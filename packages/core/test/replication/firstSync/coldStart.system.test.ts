@@ -12,20 +12,21 @@ class Players extends Presence.Service<Players>()("test/Players", schemas) {}
 const options = { nodes: 25, start: false, settle: 0, gossip: { seeds: ["n0", "n1", "n2"] } }
 const durable = Layer.provide(Carts.layer, ReplicaStore.layerKeyValueStore())
 
+/** Returns a map that counts, from now on, the connections that each node opens. */
+const countConnections = Effect.fnUntraced(function*<R>(sim: Simulation.Simulation<R>) {
+  const opened = new Map<string, number>()
+  yield* sim.network.observe((event) => {
+    if (event._tag === "ConnectionOpened") opened.set(event.from, (opened.get(event.from) ?? 0) + 1)
+  })
+  return opened
+})
+
 /** Starts all nodes at once, and checks their connections. Returns the distinct results of their first reads. */
 const startAll = Effect.fnUntraced(
   function*<R, A, E>(sim: Simulation.Simulation<R>, read: Effect.Effect<A, E, R>, maxConnections = 20) {
-    const opened = new Map<string, number>()
-    yield* sim.network.observe((event) => {
-      if (event._tag === "ConnectionOpened") opened.set(event.from, (opened.get(event.from) ?? 0) + 1)
-    })
-    const results = yield* Effect.forEach(
-      sim.nodes,
-      ({ name }) => Effect.andThen(sim.start(name), sim.on(name, read)),
-      {
-        concurrency: "unbounded"
-      }
-    )
+    const opened = yield* countConnections(sim)
+    const startAndRead = (name: string) => Effect.andThen(sim.start(name), sim.on(name, read))
+    const results = yield* Effect.forEach(sim.nodes, ({ name }) => startAndRead(name), { concurrency: "unbounded" })
     assert.isAtMost(Math.max(...opened.values()), maxConnections)
     return [...new Set(results)]
   }
@@ -54,13 +55,16 @@ describe("nodes that start together open few connections", () => {
 
   // Each node needs the lists of its 24 peers. One peer can deliver many lists, so a node must open fewer connections
   // than it has peers, even with those for its join. The exact number depends on which peers the node asks first.
-  it("with presence", () => {
-    const peers = options.nodes - 1
-    run(
-      { ...options, layer: Players.layer },
-      (sim) => Effect.asVoid(startAll(sim, Players.use((players) => players.awaitSynced), peers - 1))
-    )
-  })
+  // The average varies less between seeds than the maximum does, so it has a tighter limit.
+  it("with presence", () =>
+    run({ ...options, layer: Players.layer }, (sim) =>
+      Effect.gen(function*() {
+        const peers = options.nodes - 1
+        const opened = yield* countConnections(sim)
+        yield* startAll(sim, Players.use((players) => players.awaitSynced), peers - 1)
+        const total = [...opened.values()].reduce((sum, count) => sum + count)
+        assert.isAtMost(total / options.nodes, 17)
+      })))
 
   it.each([1, 25])("and get all writes, if %i disks have a write of their own", (count) =>
     run(
