@@ -1,4 +1,4 @@
-/** What a node logs when it stops, and when the other nodes have stopped. */
+/** The lines that a node logs when it stops, and when the other nodes have stopped. */
 import { Membership, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"

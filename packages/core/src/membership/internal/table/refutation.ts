@@ -16,7 +16,7 @@ import type { NameConflicts } from "./nameConflicts.ts"
 const maxRefutations = 3
 const window = 30_000
 
-/** What the log says about each kind of false update. */
+/** The text in the log for each kind of false update. */
 const falseClaims: Record<MemberUpdate["_tag"], string> = {
   Alive: "a member has a record of another process with this node's name",
   Suspect: "a member suspects that this node has failed",
