@@ -4,6 +4,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Duration, Effect, Layer } from "effect"
 import { RateLimiter } from "effect/persistence"
+import { Carts, fill, run } from "../../../packages/core/test/support/deploys.ts"
 import { burst, deploys, layer, minutes, Store } from "./limiters.ts"
 import { suite } from "./suite.ts"
 
@@ -199,3 +200,23 @@ it.simulation("negative tokens fail, and give nothing back", { nodes: 2, layer }
     const adaptive = RateLimiter.RateLimiterStore.use((store) => store.adaptiveConsume(refund))
     assert.include((yield* Effect.flip(sim.on("n0", adaptive))).message, "has no refund")
   }))
+
+/** Waits so long for a peer that a single blocked peer uses up the time of the handoff. */
+const patientLimiter = Layer.provideMerge(
+  RateLimiter.layer,
+  GossipRateLimiter.layerStoreWith({ timeout: "30 seconds" })
+)
+
+it("the last line of the log claims no handoff if the rate limits could not be handed off", () =>
+  run(
+    { nodes: 3, layer: Layer.merge(patientLimiter, Carts.layer), minimumLogLevel: "Info" },
+    Effect.fnUntraced(function*(sim, lines) {
+      yield* sim.advance("5 seconds")
+      for (let key = 0; key < 30; key++) yield* sim.on("n0", burst(1, { key: `${key}`, limit: 1, window: "1 day" }))
+      yield* sim.on("n0", fill(1))
+      yield* sim.inject(Fault.blockTcp(["n2"]))
+      yield* sim.stop("n0")
+      assert.match(lines.join("\n"), /could not hand off all rate limits/)
+      assert.strictEqual(lines.at(-1), "Info this node has stopped")
+    })
+  ))
