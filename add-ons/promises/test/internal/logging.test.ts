@@ -41,3 +41,18 @@ it("logs 10 failures in a minute, and later says how many it has skipped", async
   expect(errors).toHaveLength(11)
   expect(errors[10]!.fields).toMatchObject({ skippedLines: 90 })
 })
+
+it("warns of each kind of listener whose promise has not settled for over a minute", async () => {
+  const { a, cluster, lines } = await threeNodes({ maps: ["prices"] })
+  const hang = () => new Promise(() => {})
+  a.channel("orders").subscribe(hang)
+  a.map("prices").subscribe(hang)
+  a.onMembers(hang)
+
+  await a.channel("orders").publish(1)
+  await a.map("prices").set("tea", 3)
+  await cluster.advance(90_000)
+
+  const subjects = lines.flatMap(({ message }) => /^a listener of (.+) has been handling/.exec(message)?.[1] ?? [])
+  expect(subjects).toEqual([expect.stringContaining("orders"), expect.stringContaining("prices"), "the membership"])
+})
