@@ -9,9 +9,17 @@ import * as Predicate from "effect/Predicate"
 export const invalid = (option: string, problem: string): GossipError<InvalidOption> =>
   new GossipError({ reason: new InvalidOption({ option, problem }) })
 
+const describeFailure = (cause: unknown): string => {
+  if (!(cause instanceof Error)) return String(cause)
+  // On a read-only file system, the recursive `mkdir` of Node.js fails with ENOENT instead of EROFS.
+  const { code, syscall } = cause as NodeJS.ErrnoException
+  const mayBeReadOnly = code === "ENOENT" && syscall === "mkdir"
+  return mayBeReadOnly ? `${cause.message}. The file system may be read-only` : cause.message
+}
+
 /** Returns a function that turns any failure into an `InvalidOption` for this option, and appends `advice`. */
 export const toInvalidOption = (option: string, advice: string) => (cause: unknown): GossipError<InvalidOption> =>
-  invalid(option, `${cause instanceof Error ? cause.message : String(cause)}. ${advice}`)
+  invalid(option, `${describeFailure(cause)}. ${advice}`)
 
 /** For each reason of a `TransportError`, the options that can cause it. */
 const causes: Record<string, ReadonlyArray<string>> = {
