@@ -30,6 +30,9 @@ export const isLoopback = forText(NetAddress.isLoopback)
 
 export const isLinkLocal = forText(NetAddress.isLinkLocal)
 
+/** An address such as `::ffff:10.0.0.1` does not count, because it stands for an IPv4 address. */
+export const needsIpv6 = forText((ip) => NetAddress.isIpv6Address(NetAddress.toCanonical(ip)))
+
 export const isPrivate = forText((ip) =>
   NetAddress.isIpv4Address(ip) ? NetAddress.isPrivate(ip) : NetAddress.isUniqueLocal(ip)
 )
