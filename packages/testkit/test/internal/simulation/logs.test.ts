@@ -38,6 +38,18 @@ describe("the steps of a run", () => {
     assert.match(steps, warning)
   })
 
+  it("keep a fault that many later steps follow", () => {
+    const steps = stepsOf({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.partition(["n1"])
+        for (let index = 0; index < 50; index++) yield* sim.note(`note ${index}`)
+      }))
+    assert.match(
+      steps,
+      /^the last 30 of \d+ steps, and the last faults before them:\n.* n1 is partitioned .*\n.* note 2\d\n/
+    )
+  })
+
   it("keep a warning that many later steps follow, and show a repeated warning once", () => {
     const steps = stepsOf({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
