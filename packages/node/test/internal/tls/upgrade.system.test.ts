@@ -23,6 +23,7 @@ it.live("after the handshake, a server can still write to a peer that has closed
     // Keep the stream from the connection, because a connection closes itself when its peer has closed.
     socket.wrap = constVoid
     const stream = yield* asServer(socket, credentials)
+    assert.isTrue(raw.allowHalfOpen)
 
     client.end()
     yield* Effect.promise(() => once(stream.resume(), "end"))
