@@ -50,6 +50,16 @@ describe("the steps of a run", () => {
     )
   })
 
+  it("keep a kill and the restart after it, but no orderly restart", () => {
+    const steps = stepsOf({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        yield* Effect.andThen(sim.kill("n1"), sim.start("n1"))
+        yield* Effect.andThen(sim.stop("n1"), sim.start("n1"))
+        for (let index = 0; index < 50; index++) yield* sim.note(`note ${index}`)
+      }))
+    assert.deepStrictEqual(steps.match(/n1 .*/g), ["n1 is killed", "n1 starts again"])
+  })
+
   it("keep a warning that many later steps follow, and show a repeated warning once", () => {
     const steps = stepsOf({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
