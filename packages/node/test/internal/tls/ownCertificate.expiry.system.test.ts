@@ -16,6 +16,8 @@ interface Chain {
   readonly node?: Life
   readonly sub?: Life
   readonly roots?: ReadonlyArray<Life>
+  /** An older copy of `sub` in `ca`. */
+  readonly trustedSub?: Life
   /** A further root in `ca`, which is not part of the chain. */
   readonly foreign?: Life
 }
@@ -39,7 +41,8 @@ commonName = supplied
 const timeIn = (days: number) => new Date(Date.now() + days * 86_400_000).toISOString().replace(/[-:T]|\.\d+/g, "")
 
 /** Writes the files of a node into a folder, and returns the options of its transport. */
-const writeFiles = (cwd: string, { foreign = young, node = young, roots = [young], sub = young }: Chain) => {
+const writeFiles = (cwd: string, chain: Chain) => {
+  const { foreign = young, node = young, roots = [young], sub = young, trustedSub } = chain
   const openssl = (command: string) => String(execFileSync("openssl", command.split(" "), { cwd, stdio: "pipe" }))
   Fs.writeFileSync(`${cwd}/config`, configuration)
   Fs.writeFileSync(`${cwd}/index`, "")
@@ -52,6 +55,7 @@ const writeFiles = (cwd: string, { foreign = young, node = young, roots = [young
     return Fs.readFileSync(`${cwd}/${name}.pem`, "utf8")
   }
   const trusted = [issue("foreign", "foreign", foreign), ...roots.map((life) => issue("root", "root", life))]
+  if (trustedSub !== undefined) trusted.push(issue("sub", "root", trustedSub))
   const intermediate = issue("sub", "root", sub)
   const own = issue("node", "sub", node)
   Fs.writeFileSync(`${cwd}/ca`, trusted.join(""))
@@ -78,6 +82,7 @@ it.live.each<[string, Chain, string]>([
   ["the last day of 30 days", { node: [29, 1] }, "node"],
   ["the last six days of ten years", { node: [3644, 6] }, "node"],
   ["the last day of an intermediate authority", { sub: [364, 1] }, "sub"],
+  ["the last day of an authority in `ca`, although `cert` has a renewed copy", { trustedSub: [364, 1] }, "sub"],
   ["the last day of the root", { roots: [[29, 1]] }, "root"]
 ])("warns in %s", ([, chain, name]) =>
   Effect.gen(function*() {
