@@ -201,7 +201,7 @@ it.simulation("negative tokens fail, and give nothing back", { nodes: 2, layer }
     assert.include((yield* Effect.flip(sim.on("n0", adaptive))).message, "has no refund")
   }))
 
-/** Waits so long for a peer that a single blocked peer uses up the time of the handoff. */
+/** Waits 30 s for a peer, so that one blocked peer uses up the 10 s of the handoff. */
 const patientLimiter = Layer.provideMerge(
   RateLimiter.layer,
   GossipRateLimiter.layerStoreWith({ timeout: "30 seconds" })
