@@ -5,7 +5,8 @@ import * as Fs from "node:fs"
 import { tmpdir } from "node:os"
 import * as Path from "node:path"
 
-const configuration = `[ca]
+/** The configuration file of the command `openssl ca`. */
+export const configuration = `[ca]
 default_ca = test
 [test]
 database = index
@@ -24,7 +25,8 @@ commonName = supplied
 const newKey = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
 
 /** Formats the time that is this many seconds from now. */
-const timeIn = (seconds: number) => new Date(Date.now() + seconds * 1000).toISOString().replace(/[-:T]|\.\d+/g, "")
+export const timeIn = (seconds: number) =>
+  new Date(Date.now() + seconds * 1000).toISOString().replace(/[-:T]|\.\d+/g, "")
 
 /** Makes an authority in a directory that lasts until the scope closes. */
 export const makeAuthority = Effect.gen(function*() {

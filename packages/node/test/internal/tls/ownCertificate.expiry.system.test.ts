@@ -6,6 +6,7 @@ import { execFileSync } from "node:child_process"
 import { X509Certificate } from "node:crypto"
 import * as Fs from "node:fs"
 import { onTestFinished, vi } from "vitest"
+import { configuration, timeIn } from "../../../../../tests/support/servers/certificates.ts"
 import { temporaryDirectory } from "../../nodes.ts"
 
 /** The days since the start of a certificate's life, and the days until its end. */
@@ -24,21 +25,7 @@ interface Chain {
 
 const young: Life = [1, 3650]
 
-const configuration = `[ca]
-default_ca = test
-[test]
-database = index
-rand_serial = yes
-new_certs_dir = .
-default_md = sha256
-unique_subject = no
-copy_extensions = copy
-policy = policy
-[policy]
-commonName = supplied
-`
-
-const timeIn = (days: number) => new Date(Date.now() + days * 86_400_000).toISOString().replace(/[-:T]|\.\d+/g, "")
+const secondsPerDay = 86_400
 
 /** Writes the files of a node into a folder, and returns the options of its transport. */
 const writeFiles = (cwd: string, chain: Chain) => {
@@ -49,7 +36,7 @@ const writeFiles = (cwd: string, chain: Chain) => {
   const issue = (name: string, issuer: string, [age, left]: Life) => {
     if (!Fs.existsSync(`${cwd}/${name}.key`)) openssl(`ecparam -genkey -name prime256v1 -noout -out ${name}.key`)
     openssl(`req -new -key ${name}.key -subj /CN=${name} -addext basicConstraints=CA:${name !== "node"} -out request`)
-    const validity = `-startdate ${timeIn(-age)} -enddate ${timeIn(left)}`
+    const validity = `-startdate ${timeIn(-age * secondsPerDay)} -enddate ${timeIn(left * secondsPerDay)}`
     const signer = `-keyfile ${issuer}.key ${name === issuer ? "-selfsign" : `-cert ${issuer}.pem`}`
     openssl(`ca -batch -notext -config config ${validity} ${signer} -in request -out ${name}.pem`)
     return Fs.readFileSync(`${cwd}/${name}.pem`, "utf8")
