@@ -88,12 +88,13 @@ export const make = Effect.fnUntraced(
     const isOwn = Effect.map(read, (found) => found !== undefined && isOwnFile(state, found))
     const info = Effect.map(Effect.option(fs.stat(path)), Option.getOrUndefined)
 
+    // Do not interrupt this step. An empty lock file could otherwise remain, and the next start would wait until it is stale.
     const create = Effect.scoped(Effect.gen(function*() {
       const file = yield* fs.open(path, { flag: "wx", mode: fileMode })
       const content = [id, inodeOf(yield* file.stat), ...holder].join("\n")
       yield* file.writeAll(toUtf8(content))
-      return content
-    }))
+      state = { _tag: "Held", content }
+    })).pipe(Effect.uninterruptible)
 
     /** Whether the process that holds the lock still runs. Undefined if `/proc` cannot tell. */
     const isAlive = Effect.fnUntraced(function*(found: string) {
@@ -126,10 +127,7 @@ export const make = Effect.fnUntraced(
     const take = Effect.gen(function*() {
       for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const created = yield* Effect.result(create)
-        if (created._tag === "Success") {
-          state = { _tag: "Held", content: created.success }
-          return
-        }
+        if (created._tag === "Success") return
         // The disk is full, so the file may exist without content. This process can still touch the file to show that
         // the lock is held.
         if (isFull(created.failure)) {
