@@ -15,4 +15,4 @@ export const existingSetting = "`initialClusterState` (GOSSIP_INITIAL_CLUSTER_ST
 export const describeMissingCluster = (cause: string): string =>
   `${cause}, and ${existingSetting}. `
   + "If the cluster runs, check the seeds, the firewall and the encryption. "
-  + "If all its nodes have stopped, start one node without this setting, which begins a new cluster"
+  + "If all its nodes have stopped, start one node with the value \"new\", which begins a new cluster"
