@@ -1,0 +1,22 @@
+/** Lets a call to all members wait until the node knows who they are. */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import type * as Result from "effect/Result"
+import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import type { LocalNode } from "../../node/LocalNode.ts"
+
+/** Waits until the node has joined or goes on alone. The result is a failure with the cause if the node cannot join. */
+export const awaitJoin: (
+  lifecycle: Lifecycle["Service"],
+  node: LocalNode["Service"]
+) => Effect.Effect<Result.Result<void, string>> = Effect.fnUntraced(function*(lifecycle, node) {
+  const refusal = Deferred.makeUnsafe<never, string>()
+  yield* lifecycle.onRefusal((problem) => {
+    if (problem !== undefined) Deferred.doneUnsafe(refusal, Effect.fail(problem))
+  })
+  const end = Effect.mapError(node.failure, ({ message }) => message)
+  const result = yield* Effect.result(Effect.raceAllFirst([lifecycle.joined, Deferred.await(refusal), end]))
+  // Yield, so that application code never runs inside the node's own call.
+  yield* Effect.yieldNow
+  return result
+}, Effect.scoped)

@@ -1,0 +1,47 @@
+/** A script, or a process that has just started, calls all members. */
+import { Heartbeat, Swim } from "@effect-gossip/core"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Cause, Effect, Exit, Layer } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+
+class Admin extends RpcGroup.make(Rpc.make("RevokeSessions")) {}
+
+const Server = MemberRpc.layerServer(Admin).pipe(Layer.provide(Admin.toLayer({ RevokeSessions: () => Effect.void })))
+
+/** Returns the result for each member. */
+const revokeEverywhere = Effect.gen(function*() {
+  const client = yield* MemberRpc.client(Admin)
+  const results = yield* client.toAll((member) => member.RevokeSessions())
+  return [...results].map(([name, exit]) => `${name}: ${Exit.isSuccess(exit) ? "done" : Cause.squash(exit.cause)}`)
+    .sort()
+})
+
+it.simulation(
+  "`toAll` reaches all members right after the start",
+  { nodes: 3, start: false, layer: Server },
+  (sim) =>
+    Effect.gen(function*() {
+      yield* sim.start("n0")
+      yield* sim.start("n1")
+      yield* sim.advance("10 seconds")
+      yield* sim.start("n2")
+      assert.deepStrictEqual(yield* sim.on("n2", revokeEverywhere), ["n0: done", "n1: done", "n2: done"])
+    })
+)
+
+it.simulation("`toAll` fails with the cause at a node that its cluster refuses", {
+  nodes: 2,
+  start: false,
+  layer: Server,
+  parts: ({ name }) => name === "n1" ? Heartbeat.layer() : Swim.layer()
+}, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.start("n0")
+    yield* sim.advance("1 second")
+    yield* sim.start("n1")
+    const results = yield* sim.on("n1", revokeEverywhere)
+    assert.lengthOf(results, 1)
+    assert.match(results[0]!, /^n1: .*it has not joined its cluster, because the ready node at .* refuses this node/)
+  }))
