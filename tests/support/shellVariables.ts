@@ -1,4 +1,5 @@
-const settings = /^(GOSSIP_\w+|KUBERNETES_SERVICE_HOST|PGSSLMODE|FORCE_COLOR|NODE_ENV)$/
+const settings =
+  /^(GOSSIP_\w+|KUBERNETES_SERVICE_HOST|ECS_CONTAINER_METADATA_URI_V4|FLY_MACHINE_ID|PGSSLMODE|FORCE_COLOR|NODE_ENV)$/
 
 /**
  * Removes the variables that would change the nodes and commands of a test. A shell can have them from the guide on
