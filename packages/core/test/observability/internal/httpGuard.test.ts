@@ -60,6 +60,20 @@ describe("GossipHttp.makeGuard", () => {
     it.effect(title, () => Effect.map(ask(listener, options, headers), (got) => assert.deepStrictEqual(got, expected)))
   }
 
+  it.effect.each([
+    { NODE_ENV: "production" },
+    { NODE_ENV: "staging" },
+    { NODE_ENV: "development", FLY_MACHINE_ID: "1" }
+  ])(
+    "with %o, loopback needs a token unless the server is dedicated, because a proxy can look like a local user",
+    (env) =>
+      Effect.gen(function*() {
+        assert.deepStrictEqual(yield* ask(loopback, {}), [403, 403])
+        assert.deepStrictEqual(yield* ask(loopback, { token }, bearer), [200, 200])
+        assert.deepStrictEqual(yield* ask(loopback, { dedicated: true }), [200, 403])
+      }).pipe(Effect.provide(ConfigProvider.layer(ConfigProvider.fromEnv({ env }))))
+  )
+
   it.effect("ignores a line break after GOSSIP_HTTP_TOKEN, and refuses an empty or short value", () =>
     Effect.gen(function*() {
       const make = (GOSSIP_HTTP_TOKEN: string) =>
