@@ -10,9 +10,6 @@ import { TokenForm } from "./components/TokenForm.tsx"
 import * as Format from "./format.ts"
 import type { History } from "./model/history.ts"
 
-/** The data is stale if an answer is this many milliseconds late. */
-const gracePeriod = 5000
-
 type PageState =
   | { readonly _tag: "NeedsToken" }
   | { readonly _tag: "Loading" }
@@ -41,14 +38,18 @@ const titleOf = (cluster: string | undefined, problems: number, isOutdated: bool
   return problems > 0 ? `(${problems}) ${name}` : name
 }
 
-const Content = ({ feed, state }: { readonly feed: Atoms.Feed; readonly state: PageState }) => {
+const Content = ({ feed, staleAge, state }: {
+  readonly feed: Atoms.Feed
+  readonly state: PageState
+  readonly staleAge: number | undefined
+}) => {
   const { canMeasure, error } = feed
   const [token, setToken] = useAtom(Atoms.token)
   const [measured, measure] = useAtom(Atoms.measure)
   const measuring = useMemo(() => ({
     start: () => measure(),
     isRunning: measured.waiting,
-    failure: measured.waiting ? undefined : Option.getOrUndefined(AsyncResult.error(measured))?.message
+    failure: measured.waiting ? undefined : Option.getOrUndefined(AsyncResult.error(measured))
   }), [measure, measured])
 
   switch (state._tag) {
@@ -70,18 +71,18 @@ const Content = ({ feed, state }: { readonly feed: Atoms.Feed; readonly state: P
     case "Live":
     case "Stale":
     case "Paused":
-      return <Cluster history={state.history} measuring={canMeasure ? measuring : undefined} />
+      return <Cluster history={state.history} staleAge={staleAge} measuring={canMeasure ? measuring : undefined} />
   }
 }
 
 export const App = () => {
   useAtomMount(Atoms.polling)
   const feed = useAtomValue(Atoms.feed)
-  const age = useAtomValue(Atoms.now) - feed.receivedAt
+  const staleAge = useAtomValue(Atoms.staleAge)
   const [isPaused, setPaused] = useAtom(Atoms.isPaused)
   const { error, history } = feed
 
-  const isOutdated = history !== undefined && (error !== undefined || age > Atoms.intervalOf(feed) + gracePeriod)
+  const isOutdated = staleAge !== undefined
   const state = stateOf(feed, { isPaused, isOutdated })
   const showsData = "history" in state
   const cluster = history?.reports.values().next().value?.document.cluster
@@ -108,14 +109,14 @@ export const App = () => {
         {showsData && isOutdated && (
           <p className="banner">
             <State tone="warning">
-              <b>This data is {Format.age(Math.max(1000, age))} old.</b>{" "}
+              <b>This data is {Format.age(staleAge)} old.</b>{" "}
               {isPaused ? "The updates are paused." : error?.message ?? "The next answer is late."}
             </State>
           </p>
         )}
       </header>
-      <main className={state._tag === "Stale" ? "stale" : undefined}>
-        <Content feed={feed} state={state} />
+      <main className={showsData && isOutdated ? "stale" : undefined}>
+        <Content feed={feed} state={state} staleAge={staleAge} />
       </main>
     </>
   )

@@ -29,32 +29,57 @@ const isVisible = Atom.make((get) => {
   return !document.hidden
 })
 
-/** The browser's time. It changes once per second. */
-export const now = Atom.withRefresh(Atom.make(() => Date.now()), "1 second")
+/** The browser's time. It changes once per second, and when the tab becomes visible, because hidden tabs delay timers. */
+const now = Atom.withRefresh(
+  Atom.make((get) => {
+    get(isVisible)
+    return Date.now()
+  }),
+  "1 second"
+)
 
-/** The milliseconds between two requests. The size of an overview grows with the square of the number of nodes. */
-export const intervalOf = ({ history }: Feed): number => Math.max(1000, 25 * (history?.overview.reports.length ?? 0))
+/** The data is stale if an answer is this many milliseconds late. */
+const gracePeriod = 5000
+
+const isStale = ({ error, history, receivedAt }: Feed, now: number): boolean =>
+  history !== undefined && (error !== undefined || now - receivedAt > History.intervalOf(history) + gracePeriod)
+
+/** The age of the data in milliseconds if it is stale, and `undefined` while it is current. */
+export const staleAge = Atom.make((get): number | undefined => {
+  const [current, time] = [get(feed), get(now)]
+  return isStale(current, time) ? Math.max(1000, time - current.receivedAt) : undefined
+})
+
+/** Requests a measurement. A failure has the time of the request, by the observer's clock. */
+export const measure = Atom.fn((_: void, get) => {
+  const at = (get(feed).history?.at ?? 0) + (get(staleAge) ?? 0)
+  return Effect.mapError(requestMeasurement(get(token).value), ({ message }) => ({ at, message }))
+})
 
 const poll = Effect.fnUntraced(function*(token: string) {
+  // Whether the previous request has succeeded. A pause or a hidden tab ends this loop, so both interrupt the history too.
+  let isContinuous = false
   while (true) {
     const result = yield* Effect.result(fetchOverview(token))
     const receivedAt = yield* Clock.currentTimeMillis
+    const before = yield* Atom.get(feed)
     if (result._tag === "Success") {
       const { canMeasure, overview } = result.success
-      yield* Atom.update(feed, ({ history = History.empty, ...before }) => ({
-        history: History.add(history, overview, history.at + receivedAt - before.receivedAt),
-        canMeasure,
-        receivedAt
-      }))
+      const { history: last = History.empty } = before
+      const watched = isContinuous ? last : History.interrupt(last)
+      const history = History.add(watched, overview, last.at + receivedAt - before.receivedAt)
+      yield* Atom.set(feed, { history, canMeasure, receivedAt })
+      // the failure of a measurement ends with the outage that has caused it
+      if (before.error !== undefined) yield* Atom.set(measure, Atom.Reset)
     } else {
-      yield* Atom.update(feed, (before) => ({ ...before, error: result.failure, usedToken: token }))
+      yield* Atom.set(feed, { ...before, error: result.failure, usedToken: token })
       if (result.failure.reason === "Unauthorized") return
     }
-    yield* Effect.sleep(intervalOf(yield* Atom.get(feed)))
+    isContinuous = result._tag === "Success"
+    const { history = History.empty } = yield* Atom.get(feed)
+    yield* Effect.sleep(History.intervalOf(history))
   }
 })
 
 /** Each request costs the cluster some traffic, so a hidden or paused page sends none. */
 export const polling = Atom.make((get) => get(isPaused) || !get(isVisible) ? Effect.void : poll(get(token).value))
-
-export const measure = Atom.fn((_: void, get) => requestMeasurement(get(token).value))

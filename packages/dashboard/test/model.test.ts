@@ -126,6 +126,10 @@ describe("shards", () => {
     assert.deepStrictEqual(arrived(...crash, hosting(62, { a: [1, 2, 3, 4] })), [[]])
   })
 
+  it("does not mark a shard that has moved at an unknown time", () => {
+    assert.deepStrictEqual(arrived(crash[0]!, hosting(3600, { a: [1, 2, 3, 4] })), [[]])
+  })
+
   it("does not mark a shard that two nodes keep claiming", () => {
     assert.deepStrictEqual(arrived(hosting(0, { a: [1], b: [1] }), hosting(1, { a: [1], b: [1] })), [[], []])
   })
@@ -177,6 +181,11 @@ describe("durable entities", () => {
   it("shows the mean since the start until it has seen a commit", () => {
     assert.strictEqual(summaryOf(after(first), ["Cart"]).commitTime, 20)
     assert.isUndefined(summaryOf(after(first), ["Order"]).commitTime)
+  })
+
+  it("takes no commit time from before a gap", () => {
+    const { commitRate, commitTime } = summaryOf(after(first, later(2), later(60)), ["Cart"])
+    assert.deepStrictEqual([commitRate, commitTime], [undefined, (112 + 320) / (16 + 12)])
   })
 
   it("keeps the last commit time while nothing is committed", () => {

@@ -35,6 +35,38 @@ export const ticking = (overviewAt: (tick: number) => Overview.Document, limit =
   }
 }
 
+/** A source that repeats its answer until the test sets another one. */
+export class Scripted implements Dashboard.Source {
+  #answer: Dashboard.Source["overview"]
+  readonly overview: Dashboard.Source["overview"] = Effect.suspend(() => this.#answer)
+  readonly measure: Dashboard.Source["measure"] = Effect.suspend(() => this.#answer)
+
+  constructor(first: Overview.Document) {
+    this.#answer = Effect.succeed(first)
+  }
+
+  /** Answers with this overview, and waits until the page shows its time. */
+  async show(page: Page, overview: Overview.Document): Promise<void> {
+    this.#answer = Effect.succeed(overview)
+    const time = new Date(overview.reports[0]!.receivedAt).toISOString().slice(11, 19)
+    await page.locator(".bar time", { hasText: time }).waitFor({ state: "attached" })
+  }
+
+  /** Answers with this overview, and waits until the former one has left the cache of the server. */
+  async prepare(page: Page, overview: Overview.Document): Promise<void> {
+    this.#answer = Effect.succeed(overview)
+    const time = `"receivedAt":${overview.reports[0]!.receivedAt}`
+    const served = () => fetch(`${page.url()}/api/overview`).then((response) => response.text())
+    while (!(await served()).includes(time)) await page.waitForTimeout(100)
+  }
+
+  /** Fails each request, and waits until the page says so. */
+  async stop(page: Page): Promise<void> {
+    this.#answer = Effect.fail({ message: "No node is running." })
+    await page.getByRole("banner").getByText("No node is running.").waitFor()
+  }
+}
+
 /** Opens a tab until the scope closes. `complaints` collects its exceptions, dialogs and violations of the policy. */
 export const openTab = Effect.fnUntraced(function*(browser: Browser, options: BrowserContextOptions = {}) {
   const page = yield* Effect.acquireRelease(
@@ -92,6 +124,13 @@ export const states: Record<string, State> = {
   },
   split: { source: () => ticking(overviews.split), reach: charts },
   stale: { source: () => ticking(overviews.healthy, 3), reach: text("This data is") },
+  staleDetails: {
+    source: () => ticking(overviews.healthy, 3),
+    reach: async (page) => {
+      await text("This data is")(page)
+      await page.getByRole("button", { name: "shop-2" }).click()
+    }
+  },
   empty: { source: () => ticking(overviews.empty), reach: text("No problems") },
   unresponsive: { source: () => ticking(overviews.unresponsive), reach: text("No node answers") },
   large: { source: () => ticking(overviews.large), reach: text("Unresponsive for") },

@@ -44,8 +44,8 @@ export const Chart = (props: ChartProps) => {
     const colour = (name: string) => () => style.getPropertyValue(name)
     const axis = { stroke: colour("--muted"), font: `11px ${style.fontFamily}`, ticks: { show: false } }
     const legend = (format: (value: number) => string): uPlot.Series.Value => (self, value, index, pointed) => {
-      // the first series may end before the others
-      const last = Array.from(self.data[1] ?? []).findLastIndex((value) => value !== null)
+      // The first series may end before the others. On a time axis, a gap at the end means that no value is current.
+      const last = isTime ? -1 : Array.from(self.data[1] ?? []).findLastIndex((value) => value !== null)
       const shown = pointed === null ? self.data[index]?.at(last) : value
       return typeof shown === "number" ? format(shown) : "–"
     }

@@ -16,22 +16,24 @@ import { Shards } from "./Shards.tsx"
 import { Views } from "./Views.tsx"
 
 /** All sections of the dashboard. */
-export const Cluster = memo(({ history, measuring }: {
+export const Cluster = memo(({ history, measuring, staleAge }: {
   readonly history: History
+  /** The age of the overview in milliseconds, if it is no longer current. */
+  readonly staleAge: number | undefined
   readonly measuring?: Measuring | undefined
 }) => {
   const { at, overview } = history
   const nodes = nodesOf(history)
-  const { details, select } = useNodeDetails(nodes, at)
+  const { details, select } = useNodeDetails(nodes, at, staleAge)
   const hasShards = overview.reports.some(({ document }) => AddOns.usesShards(document))
   const hasLeases = overview.reports.some(({ document }) => AddOns.usesLeases(document))
   return (
     <div className="grid">
-      <Problems problems={overview.problems} nodes={nodes} onSelect={select} />
+      <Problems problems={overview.problems} nodes={nodes} staleAge={staleAge} onSelect={select} />
       <Members nodes={nodes} at={at} onSelect={select} />
       <Views nodes={nodes} />
       <Events events={eventsOf(history)} at={at} />
-      <Propagation measurements={measurementsOf(history)} at={at} measuring={measuring} />
+      <Propagation measurements={measurementsOf(history)} now={at + (staleAge ?? 0)} measuring={measuring} />
       {hasShards && <Shards groups={groupsOf(history)} span={hasLeases ? 4 : 6} />}
       {hasLeases && <Leases overview={overview} span={hasShards ? 2 : 6} />}
       <Entities history={history} />

@@ -1,6 +1,6 @@
 /** Topics and collections, each with its rates. */
 import * as Format from "../format.ts"
-import { type History, meanRate, meanSeconds, type Rates } from "../model/history.ts"
+import { type History, lineOf, meanRate, meanSeconds, type Point, type Rates, type Stretch } from "../model/history.ts"
 import { Card, Empty, Name, State, Table } from "./basics.tsx"
 import { Chart } from "./Chart.tsx"
 
@@ -21,22 +21,28 @@ const latest = ({ rates }: History, rate: Rate, name: string): string | undefine
 }
 
 /** Returns the mean rate of all names together, at the end of each interval. */
-const curveOf = (rates: ReadonlyArray<Rates>, rate: Rate) => {
+const curveOf = (rates: Stretch, rate: Rate): ReadonlyArray<Point> => {
   const totals = new Map(rates.map((interval) => [interval, [...interval[rate].values()].reduce((a, b) => a + b, 0)]))
-  return rates.map((_, index) => meanRate(rates.slice(0, index + 1), (interval) => totals.get(interval)) ?? null)
+  return rates.map(({ at }, index) => ({
+    at,
+    value: meanRate(rates.slice(0, index + 1), (interval) => totals.get(interval)) ?? null
+  }))
 }
 
-const RateChart = ({ label, rates, shown }: {
+const RateChart = ({ history, label, shown }: {
   readonly label: string
-  readonly rates: ReadonlyArray<Rates>
+  readonly history: History
   readonly shown: ReadonlyArray<Rate>
-}) =>
-  rates.length < 2 ? <p className="empty waiting">The chart starts after a few updates.</p> : (
+}) => {
+  const intervals = [...history.earlierRates, history.rates].flat()
+  if (intervals.length < 2) return <p className="empty waiting">The chart starts after a few updates.</p>
+  const lines = shown.map((rate) => ({ rate, points: lineOf(history, (rates) => curveOf(rates, rate)) }))
+  return (
     <div className="body">
       <Chart
         label={label}
-        x={rates.map(({ at }) => at)}
-        series={shown.map((label) => ({ label, values: curveOf(rates, label) }))}
+        x={lines[0]!.points.map(({ at }) => at)}
+        series={lines.map(({ points, rate }) => ({ label: rate, values: points.map(({ value }) => value) }))}
         formatX={Format.timeOfDay}
         formatY={(value) => `${Format.decimal(value)}/s`}
         height={100}
@@ -44,6 +50,7 @@ const RateChart = ({ label, rates, shown }: {
       />
     </div>
   )
+}
 
 export const Topics = ({ history }: { readonly history: History }) => {
   const topics = byName(history.overview.reports.flatMap(({ document }) => document.topics))
@@ -57,7 +64,7 @@ export const Topics = ({ history }: { readonly history: History }) => {
         <>
           <RateChart
             label="Messages per second in all topics"
-            rates={history.rates}
+            history={history}
             shown={["delivered", "published"]}
           />
           <Table
@@ -105,7 +112,7 @@ export const Collections = ({ history }: { readonly history: History }) => {
     <Card title="Collections" span={3} note={collections.length > 0 && "Maps, CRDTs and presence"}>
       {collections.length === 0 ? <Empty>No node reports a replicated collection.</Empty> : (
         <>
-          <RateChart label="Changes per second in all collections" rates={history.rates} shown={["changes"]} />
+          <RateChart label="Changes per second in all collections" history={history} shown={["changes"]} />
           <Table
             label="List of the collections"
             rows={collections}
@@ -114,7 +121,7 @@ export const Collections = ({ history }: { readonly history: History }) => {
               { title: "Replicas", cell: ({ parts }) => <Replicas replicas={parts} /> },
               {
                 title: "Keys",
-                className: "number minor",
+                className: "number",
                 cell: ({ parts }) => Format.count(highest(parts.map(({ keys }) => keys)))
               },
               { title: "Changes/s", className: "number minor", cell: ({ name }) => latest(history, "changes", name) },

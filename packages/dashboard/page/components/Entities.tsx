@@ -1,7 +1,7 @@
 /** The durable entities by type, and the time of their commits. */
 import * as Format from "../format.ts"
 import { commitTimesOf, summaryOf, typesOf } from "../model/entities.ts"
-import type { History } from "../model/history.ts"
+import { type History, lineOf } from "../model/history.ts"
 import { Card, Empty, Figures, Name, State, Table } from "./basics.tsx"
 import { Chart } from "./Chart.tsx"
 
@@ -48,15 +48,19 @@ const Types = ({ history, types }: Props) => {
 }
 
 const CommitTime = ({ history, types }: Props) => {
-  const times = commitTimesOf(history, types)
+  const line = lineOf(
+    history,
+    (rates) => commitTimesOf({ rates }, types).map(({ at, millis }) => ({ at, value: millis }))
+  )
+  const measured = line.filter(({ value }) => value !== null)
   return (
     <Card title="Commit time" span={2} note="Until the store has answered">
-      {times.length < 2 ? <Empty>The chart starts after a few commits.</Empty> : (
+      {measured.length < 2 ? <Empty>The chart starts after a few commits.</Empty> : (
         <div className="body">
           <Chart
             label="The mean time of a commit"
-            x={times.map(({ at }) => at)}
-            series={[{ label: "mean", values: times.map(({ millis }) => millis) }]}
+            x={line.map(({ at }) => at)}
+            series={[{ label: "mean", values: line.map(({ value }) => value) }]}
             formatX={Format.timeOfDay}
             formatY={Format.millis}
             height={types.length > 1 ? 130 : 100}

@@ -28,6 +28,7 @@ const ranges = [["1 min", 60_000], ["10 min", 600_000], ["1 h", 3_600_000], ["24
 const maxLanes = 6
 const maxListed = 100
 const marksPerLane = 40
+const markWidth = "14px"
 
 /** Gives a lane to the nodes with the most severe events. The other nodes share the last lane. */
 const lanesOf = (
@@ -50,27 +51,46 @@ const marksOf = (events: ReadonlyArray<ClusterEvent>, range: number): ReadonlyAr
   return marks.reverse()
 }
 
-const Timeline = ({ at, events, range }: {
+const Mark = ({ events, left }: { readonly events: ReadonlyArray<ClusterEvent>; readonly left: string }) => (
+  <span
+    style={{ left }}
+    title={events.slice(0, 5).map(({ at, message }) => `${Format.timeOfDay(at)} ${message}`).join("\n")}
+  >
+    <Icon tone={toneOf(events[0]!)} />
+  </span>
+)
+
+interface AxisProps {
   readonly events: ReadonlyArray<ClusterEvent>
   readonly at: number
   readonly range: number
-}) => (
+}
+
+/**
+ * The marks of one lane. A reader takes the last mark for the state of the node. So if a more severe event of that node
+ * would hide the latest one, as a death hides the return, the latest event gets its own mark, and the others make room.
+ */
+const Track = ({ at, events, range }: AxisProps) => {
+  const leftOf = (event: ClusterEvent) => `${Math.min(100, 100 - 100 * (at - event.at) / range)}%`
+  const latest = events.reduce((a, b) => b.at > a.at ? b : a)
+  const marks = marksOf(events, range)
+  const cover = marks.find((close) => close.includes(latest))![0]!
+  const isHidden = cover.node === latest.node && toneOf(cover) !== toneOf(latest)
+  const limit = isHidden ? `${leftOf(latest)} - ${markWidth}` : "100%"
+  return (
+    <div className="track">
+      {marks.map((close, index) => <Mark key={index} events={close} left={`min(${leftOf(close[0]!)}, ${limit})`} />)}
+      {isHidden && <Mark events={[latest]} left={leftOf(latest)} />}
+    </div>
+  )
+}
+
+const Timeline = ({ at, events, range }: AxisProps) => (
   <div className="timeline" role="img" aria-label="The events on a time axis. The list below contains the same events.">
     {lanesOf(events).map(([name, events], lane) => (
       <div key={lane} className="lane">
         <Name>{name}</Name>
-        <div className="track">
-          {marksOf(events, range).map((close, index) => {
-            const event = close[0]!
-            const lines = close.slice(0, 5).map(({ at, message }) => `${Format.timeOfDay(at)} ${message}`)
-            const left = `${Math.min(100, 100 - 100 * (at - event.at) / range)}%`
-            return (
-              <span key={index} style={{ left }} title={lines.join("\n")}>
-                <Icon tone={toneOf(event)} />
-              </span>
-            )
-          })}
-        </div>
+        <Track events={events} at={at} range={range} />
       </div>
     ))}
     <div className="lane axis">

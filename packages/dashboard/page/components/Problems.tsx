@@ -1,7 +1,7 @@
 import type { Problem } from "@effect-gossip/core/Status"
 import * as Format from "../format.ts"
 import type { Node } from "../model/nodes.ts"
-import { Icon, Name, State } from "./basics.tsx"
+import { Icon, Name, State, type Tone } from "./basics.tsx"
 
 const maxOpen = 4
 const maxProblems = 200
@@ -38,21 +38,26 @@ export const ProblemList = ({ onSelect, problems }: {
   </ul>
 )
 
-export const Problems = ({ nodes, onSelect, problems }: {
+const verdictOf = (problems: ReadonlyArray<Problem>, answering: number): { tone: Tone; title: string } => {
+  if (problems.length > 0) {
+    const hasError = problems.some(({ severity }) => severity === "Error")
+    return { tone: hasError ? "bad" : "warning", title: Format.plural(problems.length, "problem") }
+  }
+  return answering === 0 ? { tone: "warning", title: "No node answers" } : { tone: "good", title: "No problems" }
+}
+
+export const Problems = ({ nodes, onSelect, problems, staleAge }: {
   readonly problems: ReadonlyArray<Problem>
   readonly nodes: ReadonlyArray<Node>
+  readonly staleAge?: number | undefined
   readonly onSelect: (name: string) => void
 }) => {
   const expected = nodes.filter(({ isGone }) => !isGone).length
   const answering = nodes.filter(({ view }) => view !== undefined)
   const ready = answering.filter(({ report }) => report!.document.notReady.length === 0).length
-  const errors = problems.filter(({ severity }) => severity === "Error").length
-  const tone = errors > 0 ? "bad" : problems.length > 0 || answering.length === 0 ? "warning" : "good"
-  const title = problems.length > 0
-    ? Format.plural(problems.length, "problem")
-    : answering.length === 0
-    ? "No node answers"
-    : "No problems"
+  const { title, tone } = staleAge === undefined
+    ? verdictOf(problems, answering.length)
+    : { tone: "warning" as const, title: "No current data" }
   return (
     <section className={`card problems span-6 is-${tone}`} aria-label="Problems">
       <header>
@@ -62,6 +67,7 @@ export const Problems = ({ nodes, onSelect, problems }: {
         <h2 aria-live="polite">{title}</h2>
         {expected > 0 && (
           <p className="note">
+            {staleAge !== undefined && `${Format.age(staleAge)} ago: `}
             {Format.plural(expected, "node")} · {answering.length} answering · {ready} ready
           </p>
         )}

@@ -7,14 +7,14 @@ import { Chart } from "./Chart.tsx"
 export interface Measuring {
   readonly start: () => void
   readonly isRunning: boolean
-  readonly failure: string | undefined
+  readonly failure: { readonly at: number; readonly message: string } | undefined
 }
 
 const maxLate = 4
 
-export const Propagation = ({ at, measurements, measuring }: {
+export const Propagation = ({ measurements, measuring, now }: {
   readonly measurements: ReadonlyArray<Measurement>
-  readonly at: number
+  readonly now: number
   readonly measuring?: Measuring | undefined
 }) => {
   const last = measurements.at(-1)
@@ -35,7 +35,7 @@ export const Propagation = ({ at, measurements, measuring }: {
     >
       {measuring?.failure && (
         <p className="failure" role="alert">
-          <State tone="bad">{measuring.failure}</State>
+          <State tone="bad">Failed {Format.age(now - measuring.failure.at)} ago: {measuring.failure.message}</State>
         </p>
       )}
       {last === undefined
@@ -54,7 +54,7 @@ export const Propagation = ({ at, measurements, measuring }: {
               ]}
             />
             <p className="note">
-              From <Name>{last.origin}</Name>, {Format.age(at - last.at)} ago
+              From <Name>{last.origin}</Name>, {Format.age(now - last.at)} ago
             </p>
             {last.late.length > 0 && (
               <ul className="late" aria-label="Late members">
