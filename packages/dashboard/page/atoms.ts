@@ -29,7 +29,7 @@ const isVisible = Atom.make((get) => {
   return !document.hidden
 })
 
-/** The browser's time. It changes once per second, and when the tab becomes visible, because hidden tabs delay timers. */
+/** The browser's time. It changes once per second, and when the tab wakes, because a hidden tab delays its timers. */
 const now = Atom.withRefresh(
   Atom.make((get) => {
     get(isVisible)
@@ -57,7 +57,8 @@ export const measure = Atom.fn((_: void, get) => {
 })
 
 const poll = Effect.fnUntraced(function*(token: string) {
-  // Whether the previous request has succeeded. A pause or a hidden tab ends this loop, so both interrupt the history too.
+  // Whether the previous request has succeeded. A pause or a hidden tab ends this loop, and so
+  // interrupts the history too.
   let isContinuous = false
   while (true) {
     const result = yield* Effect.result(fetchOverview(token))
