@@ -13,6 +13,7 @@ import type * as Scope from "effect/Scope"
 import { addUntilClosed } from "../../../internal/collections/addUntilClosed.ts"
 import { toUtf8 } from "../../../internal/encoding/bytes.ts"
 import { InvalidOption } from "../../../internal/errors/gossipError.ts"
+import { isReference, splitList } from "../../../internal/options/textForms.ts"
 
 export const keySize = 32
 
@@ -51,10 +52,7 @@ export const KeyTexts = Schema.declare((
   _input: unknown
 ): _input is Redacted.Redacted<string> | ReadonlyArray<Redacted.Redacted<string>> => true)
 
-/**
- * Reads keys in base64. Commas or white space separate them, and `#` begins a comment. Error messages never contain a
- * key.
- */
+/** Reads keys in base64, from lists in the forms of {@link splitList}. Error messages never contain a key. */
 export const parseKeys = Effect.fnUntraced(function*(input: typeof KeyTexts.Type) {
   const invalid = (problem: string) => new InvalidOption({ option: "keys", problem })
   const texts: ReadonlyArray<unknown> = Arr.ensure(input)
@@ -62,7 +60,8 @@ export const parseKeys = Effect.fnUntraced(function*(input: typeof KeyTexts.Type
     return yield* invalid("expected Redacted texts, for example from Config.Redacted")
   }
   const keys: Array<Key> = []
-  for (const word of texts.flatMap((text) => Redacted.value(text).replace(/#.*/g, "").match(/[^\s,]+/g) ?? [])) {
+  for (const word of texts.flatMap((text) => splitList(Redacted.value(text)))) {
+    if (isReference(word)) return yield* invalid(`key ${keys.length + 1} is a reference that nothing has expanded`)
     const secret = Option.getOrUndefined(Schema.decodeOption(Schema.Uint8ArrayFromBase64)(word))
     if (secret?.length !== keySize) {
       return yield* invalid(
