@@ -45,6 +45,16 @@ describe("a node with a database URL", () => {
       })
   )
 
+  it.live.each([
+    `${unreachable}?sslMode=disable`,
+    `${unreachable}?ssl=false`,
+    `${unreachable}?password=sslmode=require`,
+    "postgres://shop:${PASSWORD}$X@127.0.0.1:1/shop"
+  ])(
+    "accepts a URL that only resembles a mistake: %s",
+    (url) => start(Node({ seeds: ["127.0.0.1:1"] }), { GOSSIP_DATABASE_URL: url })
+  )
+
   it.live("does not give its client to the application", () =>
     Effect.gen(function*() {
       const { context } = yield* start(Node({ databaseUrl: `sqlite:${yield* temporaryDirectory}/leases.db` }))
@@ -140,6 +150,17 @@ describe("a mistake around the URL fails the start, and the error hides the pass
     [withUrl(`postgres://shop:${password}%@db/shop`), "Invalid percent-encoding in URL password"],
     [withUrl(`${unreachable}?sslmode=no-verify`), `Unrecognized sslmode in URL: "no-verify"`],
     [withUrl(`${unreachable}?ssl=true`), "ignores the parameter ssl, and would connect without TLS"],
+    [withUrl(`${unreachable}?SSL=true`), "ignores the parameter SSL"],
+    [withUrl(`${unreachable}?a=1?ssl=true`), "ignores the parameter ssl"],
+    [withUrl(`${unreachable}?sslMode=require`), "misspelled or misplaced sslmode"],
+    [withUrl(`${unreachable}?ssl-mode=REQUIRED`), "misspelled or misplaced sslmode"],
+    [withUrl(`${unreachable}?a=1?sslmode=require`), "misspelled or misplaced sslmode"],
+    [withUrl(`${unreachable}?a=1&amp;sslmode=require`), "misspelled or misplaced sslmode"],
+    [withUrl(`${unreachable}?a=1;sslmode=require`), "misspelled or misplaced sslmode"],
+    [withUrl(`${unreachable}&sslmode=require`), "misspelled or misplaced sslmode"],
+    [withUrl("${DATABASE_URL}"), "GOSSIP_DATABASE_URL is a reference that nothing has expanded"],
+    [withUrl("sqlite:~/leases.db"), "the path begins with ~"],
+    [withUrl("sqlite:/dev/null/leases.db # shared"), "the path ends with a comment"],
     [{ ...withUrl(unreachable), PGSSLMODE: "require" }, "ignores the variable PGSSLMODE=require"],
     [{ ...withUrl(unreachable), PGSSLMODE: "verify-full" }, "ignores the variable PGSSLMODE=verify-full"],
     [withUrl(`${unreachable}?schema=staging`), "its own database or its own cluster name"],
