@@ -1,4 +1,9 @@
-/** Derives the names of files, tables and other resources from names that users choose. */
+/**
+ * Derives the names of files, tables and other resources from names that users choose.
+ *
+ * The results are stored format. If one of them changes, a node no longer finds its maps, leases and entities, and starts
+ * empty without an error. See "Names of folders and tables" in `docs/maintaining.md`.
+ */
 import { sha256 } from "@noble/hashes/sha2.js"
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js"
 
