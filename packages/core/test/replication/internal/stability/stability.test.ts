@@ -54,14 +54,80 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 70_000))
   })
 
-  it("a write does not become stable while a member has not opened the collection, and the progress report names this member", () => {
-    const cluster = new Cluster(3).open()
+  for (const absent of [[2], [1, 2, 3]]) {
+    it(`a write becomes stable in two round trips if ${absent.length} of 3 peers have not opened the collection`, () => {
+      const cluster = new Cluster(4, { isEncoded: true }).open()
+      cluster.latency = cluster.rumorLatency = () => 1
+      for (const index of absent) cluster.nodes[index]!.close()
+      for (const value of ["1", "2"]) {
+        const node = cluster.nodes[0]!
+        node.watch(node.set("a", value), Number(value))
+        cluster.advance(4)
+        assert.isTrue(node.progress(Number(value))?.isStable)
+      }
+    })
+  }
+
+  for (const absent of [[1], [2], [1, 2]]) {
+    it(`a write becomes stable through a relay if the nodes ${absent.join(" and ")} have not opened the collection`, () => {
+      const cluster = new Cluster(3, { isEncoded: true }).open()
+      cluster.latency = cluster.rumorLatency = () => 1
+      cluster.loses = (from, to, message) => from + to === 1 && message !== undefined
+      for (const index of absent) cluster.nodes[index]!.close()
+      const progress = watch(cluster, 0)
+      // The node uses relays after 250 ms. A round trip through a relay takes 4 ms.
+      cluster.advance(258)
+      assert.isTrue(progress()?.isStable)
+    })
+  }
+
+  it("a late answer `NotOpen` does not count if the member has opened the collection since", () => {
+    const cluster = new Cluster(3, { antiEntropy: { interval: 3_600_000 } }).open()
+    cluster.latency = cluster.rumorLatency = () => 1
     cluster.nodes[2]!.close()
-    const progress = watch(cluster, 1)
-    cluster.advance(3000)
-    assert.deepStrictEqual(progress()?.lagging, [{ node: "n002", reason: "NotOpen" }])
+    cluster.intercept = (from, message) => {
+      cluster.latency = () => from.index === 2 ? 50 : 1
+      return message
+    }
+    const progress = watch(cluster, 0)
+    cluster.advance(1)
     cluster.nodes[2]!.open()
-    assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
+    for (let millis = 0; millis < 5000 && progress()?.isStable !== true; millis++) cluster.advance(1)
+    assert.deepStrictEqual([progress()?.isStable, cluster.nodes[2]!.get("a")], [true, "1"])
+  })
+
+  it("absent members are asked again after one of them has opened the collection", () => {
+    const cluster = new Cluster(3).open()
+    cluster.latency = cluster.rumorLatency = () => 1
+    for (const index of [1, 2]) cluster.nodes[index]!.close()
+    const progress = watch(cluster, 0)
+    cluster.advance(2)
+    cluster.nodes[1]!.open()
+    cluster.advance(2)
+    // n002 has confirmed its absence, but may now fetch the copy of n001, which lacks the write.
+    cluster.nodes[2]!.open()
+    cluster.separates = (from, to) => from === 2 || to === 2
+    assert.isTrue(cluster.until(() => cluster.nodes[1]!.get("a") === "1"))
+    cluster.advance(2000)
+    assert.deepStrictEqual(progress()?.lagging.map(({ node }) => node), ["n002"])
+  })
+
+  it("a member that still loads its store delays the write", () => {
+    const cluster = new Cluster(2)
+    for (const node of cluster.nodes) node.start()
+    cluster.nodes[0]!.open()
+    const progress = watch(cluster, 0)
+    cluster.advance(3000)
+    assert.deepStrictEqual(progress()?.lagging, [{ node: "n001", reason: "Behind" }])
+  })
+
+  it("the progress report does not name a member without the collection while another member lacks the write", () => {
+    const cluster = new Cluster(3).open()
+    cluster.crash(1)
+    cluster.nodes[2]!.close()
+    const progress = watch(cluster, 0)
+    cluster.advance(3000)
+    assert.deepStrictEqual(progress()?.lagging, [{ node: "n001", reason: "Behind" }])
   })
 
   it("a write becomes stable even if a member has died, as soon as the others have noticed this", () => {
