@@ -3,7 +3,7 @@ import { Crdt, Metadata, Presence, Protocol, ReplicatedCrdt, ReplicatedMap, Topi
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Schema, Stream } from "effect"
+import { Effect, Layer, Schema, Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { assertNoLeak } from "./support/leaks.ts"
 
@@ -61,6 +61,7 @@ const useCrdt = Effect.fnUntraced(function*(round: number) {
 
 const usePresence = Effect.fnUntraced(function*(round: number) {
   const players = yield* Players
+  yield* players.listen(() => Effect.void)
   yield* players.track(round, round)
   yield* Effect.forkScoped(Stream.runDrain(players.group(round).liveCount))
 })
@@ -85,11 +86,15 @@ it("neither memory nor traffic grows under a steady load", () =>
       yield* sim.on("n1", Sessions.use((sessions) => sessions.listen(() => Effect.void)))
       const client = yield* sim.on("n0", MemberRpc.client(Calls))
 
+      const connection = yield* Effect.scope
+
       const useAll = Effect.fnUntraced(function*(round: number) {
         yield* useMap(round)
         yield* openAndCloseMap(round)
         yield* useCrdt(round)
         yield* usePresence(round)
+        // One connection lasts for the whole test, and changes its value in each round.
+        yield* Players.use((players) => Scope.provide(players.track(-1, round), connection))
         yield* useTopic(round)
         yield* Load.use((load) => load.set(round))
         yield* Deadlines.use((deadlines) => deadlines.setAndCancel())

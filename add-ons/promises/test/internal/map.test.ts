@@ -37,6 +37,28 @@ describe("a map", () => {
     expect(results).toMatchObject([{ status: "fulfilled" }, { reason: { code: "InvalidPayload" } }, { value: 1 }])
   })
 
+  it("keeps a new process unready until its listener has had the present entries", async () => {
+    const { a, cluster } = await threeNodes({ maps })
+    for (let key = 0; key < 100; key++) await a.map("flags").set(`${key}`, true)
+    const node = await cluster.start("d")
+    const database = Promise.withResolvers<void>()
+    let handled = 0
+
+    node.map("flags").subscribe(() => database.promise.then(() => handled++))
+    await cluster.advance(1000)
+    expect(node.readiness()).toEqual({
+      ready: false,
+      reasons: [expect.stringContaining("flags has not handled the existing entries")]
+    })
+
+    database.resolve()
+    await cluster.advance(1000)
+    expect([handled, node.readiness().ready]).toEqual([100, true])
+
+    node.map("flags").subscribe(() => new Promise(() => {}))
+    expect(node.readiness().ready).toBe(true)
+  })
+
   it("shares writes and deletes with all nodes", async () => {
     const { a, b, cluster } = await threeNodes({ maps })
 

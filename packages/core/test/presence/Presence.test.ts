@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import * as Gossip from "../../src/Gossip.ts"
 import type { GossipError } from "../../src/internal/errors/gossipError.ts"
 import * as GossipMetrics from "../../src/internal/reporting/metrics.ts"
 import * as Presence from "../../src/presence/Presence.ts"
@@ -49,6 +50,55 @@ describe("Presence.track", () => {
   const alone =
     (program: () => Generator<Effect.Effect<unknown, ReplicationError | GossipError, Documents>, void>) => () =>
       run(1, (sim) => sim.on("n0", Effect.gen(program)))
+
+  it(
+    "replaces the value of a scope that tracks a key again, and makes that scope the newest",
+    alone(function*() {
+      const [first, second] = [yield* openTab(1), yield* openTab(2)]
+      for (const line of [3, 4]) yield* Scope.provide((yield* Documents).track("a", at(line)), first)
+      assert.deepStrictEqual(yield* lines, [4])
+      assert.deepStrictEqual(yield* linesAfter(first), [2])
+      assert.deepStrictEqual(yield* linesAfter(second), [])
+    })
+  )
+
+  it(
+    "ends an entry that a scope tracks again after a delete, or after it has closed",
+    alone(function*() {
+      const documents = yield* Documents
+      const tab = yield* openTab(1)
+      yield* documents.delete("a")
+      yield* Scope.provide(documents.track("a", at(2)), tab)
+      assert.deepStrictEqual(yield* lines, [2])
+      assert.deepStrictEqual(yield* linesAfter(tab), [])
+      yield* Scope.provide(documents.track("a", at(3)), tab)
+      assert.deepStrictEqual(yield* lines, [])
+    })
+  )
+
+  it("does not publish the old values of a closing scope again, in any group", () => {
+    class Online extends Presence.Service<Online>()("test/Online", {
+      key: Schema.String,
+      value: Schema.Int,
+      group: (_, value) => value % 2
+    }) {}
+    Simulation.runSync({ nodes: 1, layer: Online.layer }, (sim) =>
+      Effect.gen(function*() {
+        const online = yield* sim.on("n0", Online)
+        const seen: Array<string> = []
+        const record = (source: string) => (change: Presence.Change<string, number>) =>
+          Effect.sync(() => seen.push(`${source} ${change._tag}`))
+        yield* online.listen(record("all"))
+        for (const room of [0, 1]) yield* Gossip.listen(online.group(room).changes, record(`room ${room}`))
+        const connection = yield* Scope.make()
+        for (let value = 0; value < 2000; value++) yield* Scope.provide(online.track("ada", value), connection)
+        yield* sim.advance("1 second")
+        seen.length = 0
+        yield* Scope.close(connection, Exit.void)
+        yield* sim.advance("1 second")
+        assert.sameMembers(seen, ["all Left", "room 1 Left"])
+      }))
+  })
 
   it(
     "keeps an entry until its last scope closes, with the value of the newest open scope",

@@ -39,12 +39,12 @@ export class ChangedEntries implements Buffer<SlotChange> {
     else this.#changes.set(id, { before, after })
   }
 
-  take(): ReadonlyArray<SlotChange> {
+  take(limit: number = batchSize): ReadonlyArray<SlotChange> {
     const taken: Array<SlotChange> = []
     for (const [id, change] of this.#changes) {
       this.#changes.delete(id)
       taken.push(change)
-      if (taken.length === batchSize) break
+      if (taken.length === limit) break
     }
     return taken
   }
