@@ -1,7 +1,6 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Cause, Effect, Equal, Exit, Option, Schema } from "effect"
-import { isDeepStrictEqual } from "node:util"
 import * as ReplicatedMap from "../../../src/replication/ReplicatedMap.ts"
 
 type Value = Readonly<Record<string, unknown>>
@@ -59,7 +58,10 @@ describe("a correct update", () => {
     "drops a field": [() => small, { size: 2 }],
     "wraps the old value in a field named `value`": [Option.map((value) => ({ value })), { value: before }],
     "compares its Option with `Equal`": [(old) => Equal.equals(old, Option.some(before)) ? small : old, { size: 2 }],
-    "compares its Option deeply": [(old) => isDeepStrictEqual(old, Option.some(before)) ? small : old, { size: 2 }],
+    "compares its Option deeply": [(old) => {
+      assert.deepStrictEqual(old, Option.some(before))
+      return small
+    }, { size: 2 }],
     "prints its Option": [(old) => JSON.stringify(old).includes("red") ? small : old, { size: 2 }]
   }
   for (const [title, [update, expected]] of Object.entries(updates)) {
