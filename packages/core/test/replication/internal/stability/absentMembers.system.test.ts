@@ -38,17 +38,23 @@ describe("with a member that has not opened the collection", () => {
         (sim) =>
           Effect.gen(function*() {
             yield* sim.until(sim.isAgreed, { atMost: "30 seconds" })
-            const writer = yield* sim.on("n0", openFlags)
-            for (const name of ["n1", "n2"]) yield* sim.on(name, openFlags)
+            const writer = yield* sim.on("n2", openFlags)
+            for (const name of ["n0", "n1"]) yield* sim.on(name, openFlags)
             yield* writer.set("a", "old")
             yield* sim.advance("2 seconds")
 
-            // n1 gets the write late, so n3 can fetch an old copy from n1 after its own first answer.
-            yield* sim.network.setLink(sim.nodes[0]!.address, sim.nodes[1]!.address, { latency: "300 millis" })
-            const opening = yield* Effect.forkChild(Effect.delay(sim.on("n3", openFlags), (seed % 25) * 8))
+            // n0 and n1 get the write late, so n3 can fetch an old copy from them after its own first answer.
+            const [n0, n1, n2, n3] = sim.nodes.map(({ address }) => address)
+            const late = [n0!, n1!]
+            yield* sim.network.setLinkOneWay([n2!, n3!], late, { latency: "400 millis" })
+            const open = Effect.andThen(
+              sim.network.setLink(n3!, late, { latency: "1 millis" }),
+              sim.on("n3", openFlags)
+            )
+            const opening = yield* Effect.forkChild(Effect.delay(open, (seed % 25) * 20))
             yield* writer.awaitStable(yield* writer.set("a", "new"), { timeout })
-            const late = yield* Fiber.join(opening)
-            assert.deepStrictEqual(yield* late.get("a"), Option.some("new"), `seed ${seed}`)
+            const reader = yield* Fiber.join(opening)
+            assert.deepStrictEqual(yield* reader.get("a"), Option.some("new"), `seed ${seed}`)
           })
       )
     }
