@@ -93,10 +93,10 @@ test("another process takes the job over after a crash", async () => {
   expect(Date.parse(lastRun!.scheduledAt)).toBeGreaterThan(crashedAt.getTime())
 })
 
-test("a process serves its metrics, and is ready until its node closes", async () => {
+test("a process shows no metrics to visitors, and is ready until its node closes", async () => {
   const { a, cluster } = await startCluster()
   await cluster.advance(1000)
-  expect((await a.inject("/metrics")).body).toContain("# TYPE gossip_")
+  expect((await a.inject("/metrics")).statusCode).toBe(404)
   expect((await a.inject("/ready")).json()).toEqual({ ready: true, reasons: [] })
 
   await cluster.nodes[0].close()

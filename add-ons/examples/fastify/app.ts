@@ -113,8 +113,6 @@ export const buildApp = async (node: GossipNode, options: FastifyServerOptions =
     return reply.code(readiness.ready ? 200 : 503).send(readiness)
   })
 
-  app.get("/metrics", (_request, reply) => reply.type("text/plain; version=0.0.4").send(node.metrics()))
-
   // The shutdown. Fastify runs `preClose`, waits for the running requests, and then runs `onClose`.
 
   // End the WebSockets first, because the HTTP server would wait for them forever. The pages then reconnect by

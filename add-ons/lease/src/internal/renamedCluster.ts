@@ -15,7 +15,7 @@ export const refuseRenamedCluster = Effect.fnUntraced(
     const isRenamed = change !== undefined && change.former === undefined && change.present === cluster
     if (!isRenamed || cluster === "default") return
     const problem = `${change.cause}. They used ${placeOf("default")}, and this node would use ${placeOf(cluster)}. `
-      + "To keep the data, remove the variable. To use the new name, save the file without the byte order mark"
+      + "Save the file without the byte order mark. If your data is in the first place, also remove the variable"
     return yield* new GossipError({ reason: new InvalidOption({ option: "cluster", problem }) })
   }
 )

@@ -7,8 +7,9 @@
  * if they differ from the present ones and have data.
  */
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
-import { TextForms, Variables } from "@effect-gossip/core/internal"
+import { findDeployment, TextForms, Variables } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
 import * as Fs from "node:fs"
 import * as Os from "node:os"
 import * as Path from "node:path"
@@ -88,6 +89,7 @@ const describeHiddenData = (former: Places, present: Places): string | undefined
  */
 const intendedPath = (path: string): string | undefined => {
   const intended = path
+    .trim()
     .replace(TextForms.pathComment, "")
     .replaceAll(/^["'`]|["'`]$/g, "")
     .replace(/^(~|\$HOME|\$\{HOME\}|\$\(HOME\)|%USERPROFILE%)(?=[\\/]|$)/, () => Os.homedir())
@@ -106,6 +108,15 @@ const checkPaths = Effect.fnUntraced(
       const hidden = describeHiddenData(former, { ...present, [option]: intended, isLocal })
       return yield* invalid(option, hidden === undefined ? mistake : `${mistake}. ${hidden}`)
     }
+  }
+)
+
+/** A deployed node must keep the name of its cluster even without files, because the other nodes may have maps in memory. */
+const describeNewCluster = Effect.fnUntraced(
+  function*(former: Places, present: Places): Effect.fn.Return<string | undefined> {
+    if (former.cluster === present.cluster || Option.isNone(yield* findDeployment)) return undefined
+    return `They formed the cluster "${former.cluster}", whose data this node would not get in the cluster "${present.cluster}". `
+      + "Save the file without the byte order mark. If the first cluster has your data, also remove the variable"
   }
 )
 
@@ -150,7 +161,7 @@ export const check = Effect.fnUntraced(function*(
   yield* checkPaths(former, present)
   const [first] = changes
   if (first === undefined) return
-  const hidden = describeHiddenData(former, present)
+  const hidden = describeHiddenData(former, present) ?? (yield* describeNewCluster(former, present))
   if (hidden === undefined) return
   return yield* invalid(first.option, `${changes.map(({ cause }) => cause).join(". ")}. ${hidden}`)
 })

@@ -1,4 +1,3 @@
-/** An option is taken as it is, so these tests store data with options where earlier releases did so with variables. */
 import { ReplicatedMap } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import { assert, describe, it } from "@effect/vitest"
@@ -13,10 +12,13 @@ class Flags extends ReplicatedMap.Service<Flags>()("flags", { key: Schema.String
 const App = (options?: NodeGossip.Options) =>
   Layer.provideMerge(Flags.layer, NodeGossip.layer({ host: "127.0.0.1", port: 0, socket: false, ...options }))
 
+/** Stores a map in a folder, even if this release refuses the name of that folder. */
 const storeMap = Effect.fnUntraced(function*(directory: string) {
-  const { context, stop } = yield* start(App({ directory }))
+  const clean = yield* temporaryDirectory
+  const { context, stop } = yield* start(App({ directory: clean }))
   yield* Context.get(context, Flags).set("sale", true)
   yield* stop
+  Fs.cpSync(clean, directory, { recursive: true })
 })
 
 const assertFindsMap = Effect.fnUntraced(function*(env: Record<string, string>) {
@@ -47,6 +49,14 @@ describe.skipIf(process.platform === "win32")("a folder with a trailing space", 
 
       Fs.renameSync(`${data} `, data)
       yield* assertFindsMap(env)
+    }))
+
+  it.live("is refused in an option, with both folders", () =>
+    Effect.gen(function*() {
+      const data = `${yield* temporaryDirectory}/data`
+      yield* storeMap(`${data} `)
+      const message = yield* refusal(App({ directory: `${data} ` }))
+      assert.include(message, `"${data} /default" has data that belongs in "${data}/default"`)
     }))
 
   it.live("prevents the start although the other folder has data too", () =>
@@ -142,3 +152,10 @@ describe("a variable after a byte order mark", () => {
       yield* assertFindsMap({ "\ufeffGOSSIP_NAME": "a", GOSSIP_DIRECTORY: directory })
     }))
 })
+
+it.live("a byte order mark does not move a deployed node with maps in memory to another cluster", () =>
+  Effect.gen(function*() {
+    const env = { "\ufeffGOSSIP_CLUSTER": "shop", GOSSIP_DISCOVERY: "seeds", GOSSIP_IN_MEMORY: "true" }
+    assert.match(yield* refusal(App(), { ...env, NODE_ENV: "production" }), /byte order mark.*"default".*"shop"/)
+    assert.include((yield* start(App(), env)).lines[0], "cluster: shop")
+  }))

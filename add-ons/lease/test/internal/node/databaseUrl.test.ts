@@ -55,6 +55,14 @@ describe("a node with a database URL", () => {
     (url) => start(Node({ seeds: ["127.0.0.1:1"] }), { GOSSIP_DATABASE_URL: url })
   )
 
+  it.live("does not take the escapes in the URL of a file for a variable", () =>
+    Effect.gen(function*() {
+      const { lines } = yield* start(
+        WithLeases({ databaseUrl: `sqlite:${yield* temporaryDirectory}/soci%C3%A9t%C3%A9.db\n` })
+      )
+      assert.include(lines[0], "leases: sql")
+    }))
+
   it.live("does not give its client to the application", () =>
     Effect.gen(function*() {
       const { context } = yield* start(Node({ databaseUrl: `sqlite:${yield* temporaryDirectory}/leases.db` }))

@@ -5,6 +5,7 @@ import { HttpServer } from "effect/http/HttpServer"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import * as NetAddress from "effect/net/NetAddress"
+import { LocalMachine } from "../../../src/node/localMachine.ts"
 import * as GossipHttp from "../../../src/observability/GossipHttp.ts"
 
 const token = "0123456789abcdef"
@@ -73,6 +74,12 @@ describe("GossipHttp.makeGuard", () => {
         assert.deepStrictEqual(yield* ask(loopback, { dedicated: true }), [200, 403])
       }).pipe(Effect.provide(ConfigProvider.layer(ConfigProvider.fromEnv({ env }))))
   )
+
+  it.effect("loopback needs a token without NODE_ENV too, if other machines can reach the node", () =>
+    Effect.map(
+      Effect.provideService(ask(loopback, {}), LocalMachine, { isOnNetwork: true }),
+      (statuses) => assert.deepStrictEqual(statuses, [403, 403])
+    ))
 
   it.effect("ignores a line break after GOSSIP_HTTP_TOKEN, and refuses an empty or short value", () =>
     Effect.gen(function*() {
