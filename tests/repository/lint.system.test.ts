@@ -77,7 +77,7 @@ const rows: Record<string, ReadonlyArray<string>> = {
   node: ["transport"],
   membership: ["transport", "node"],
   lifecycle: ["transport", "node", "membership"],
-  rpc: ["transport", "node", "membership"],
+  rpc: ["transport", "node", "membership", "lifecycle"],
   broadcast: ["transport", "node", "membership", "lifecycle", "reconciliation"],
   replication: ["transport", "node", "membership", "lifecycle", "broadcast", "reconciliation", "crdt"],
   presence: ["transport", "node", "membership", "lifecycle", "broadcast", "replication"],

@@ -110,7 +110,9 @@ describe("after all nodes of an existing cluster have crashed", () => {
           yield* sim.on("n0", Flags.use((flags) => flags.set("early", true)))
           expect(yield* secondsUntilReady(sim)).toBe(Infinity)
           const { problems } = yield* sim.peek("n0", Status.Status.use((status) => status.get))
-          expect(problems.find(({ kind }) => kind === "NotJoined")?.remedy).toContain("start one node without")
+          expect(problems.find(({ kind }) => kind === "NotJoined")?.remedy).toContain(
+            `start one node with the value "new"`
+          )
           yield* sim.join("founder")
           expect(yield* secondsUntilReady(sim)).toBeLessThan(10)
           expect(yield* sizes(sim)).not.toContain(0)

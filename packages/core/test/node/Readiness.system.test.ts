@@ -63,9 +63,9 @@ describe("Readiness", () => {
       })
     ))
 
-  it("a refused node becomes ready after the refusing node has gone", () =>
+  it("a refused seed node becomes ready after the refusing node has gone", () =>
     run(
-      { nodes: 3, layer, gossip: withForeignSeed(["n0"]) },
+      { nodes: 3, layer, gossip: withForeignSeed(["n0", "n2"]) },
       Effect.fnUntraced(function*(sim) {
         yield* sim.advance("40 seconds")
         yield* sim.stop("n0")

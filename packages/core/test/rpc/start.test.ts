@@ -45,3 +45,16 @@ it.simulation("`toAll` fails with the cause at a node that its cluster refuses",
     assert.lengthOf(results, 1)
     assert.match(results[0]!, /^n1: .*it has not joined its cluster, because the ready node at .* refuses this node/)
   }))
+
+const RevokeAtStop = Layer.effectDiscard(Effect.addFinalizer(() => Effect.orDie(Effect.scoped(revokeEverywhere))))
+
+it.simulation("`toAll` in a finalizer does not hold up the stop of a node that still joins", {
+  nodes: 2,
+  start: false,
+  layer: Layer.provide(RevokeAtStop, Server)
+}, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.start("n1")
+    yield* sim.stop("n1")
+    assert.isBelow(sim.now(), 5000)
+  }))

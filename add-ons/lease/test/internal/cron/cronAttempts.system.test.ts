@@ -59,7 +59,8 @@ const simulate = (
     const job = Lease.cron("report", typeof schedule === "string" ? schedule : schedule(info), run, options)
     return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), LeaseTest.layer())
   }
-  Simulation.runSync({ nodes, gossip: { seeds }, layer }, (sim) =>
+  // A deploy replaces all seeds, and the new nodes must go on without them.
+  Simulation.runSync({ nodes, gossip: { seeds, initialClusterState: "new" }, layer }, (sim) =>
     Effect.gen(function*() {
       harms = yield* Queue.unbounded<readonly [string, "blocks" | "computes" | "kills"]>()
       const harm = Effect.flatMap(Queue.take(harms), ([node, kind]) =>

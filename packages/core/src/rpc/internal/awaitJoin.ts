@@ -1,15 +1,21 @@
 /** Lets a call to all members wait until the node knows who they are. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import type * as Result from "effect/Result"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import { areAllApplicationsStopping } from "../../internal/application/applicationBuild.ts"
 import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import type { LocalNode } from "../../node/LocalNode.ts"
+import type { Readiness } from "../../node/Readiness.ts"
 
 /** Waits until the node has joined or goes on alone. The result is a failure with the cause if the node cannot join. */
 export const awaitJoin: (
   lifecycle: Lifecycle["Service"],
-  node: LocalNode["Service"]
-) => Effect.Effect<Result.Result<void, string>> = Effect.fnUntraced(function*(lifecycle, node) {
+  node: LocalNode["Service"],
+  readiness: Option.Option<Readiness["Service"]>
+) => Effect.Effect<Result.Result<void, string>> = Effect.fnUntraced(function*(lifecycle, node, readiness) {
+  // A call in a finalizer must not hold the stop up.
+  if (Option.exists(readiness, areAllApplicationsStopping)) return Result.fail("its application stops")
   const refusal = Deferred.makeUnsafe<never, string>()
   yield* lifecycle.onRefusal((problem) => {
     if (problem !== undefined) Deferred.doneUnsafe(refusal, Effect.fail(problem))
