@@ -9,7 +9,7 @@ import { RecentMap } from "../../internal/collections/recentMap.ts"
 import { fnv1a } from "../../internal/numbers/hash.ts"
 import type { ReplicaContext } from "../internal/context.ts"
 import { type Holder, maxHolders } from "../internal/messages.ts"
-import { sourceGrace } from "./decision.ts"
+import { sourceGrace } from "./sourceGrace.ts"
 
 /** Maximum number of collections whose holders the node remembers. */
 const maxCollections = 4096
