@@ -30,6 +30,7 @@ import { refuseEmptyRun } from "./emptyRuns.ts"
 import { Violated } from "./errors.ts"
 import * as Nodes from "./nodes.ts"
 import { build } from "./service.ts"
+import { setStartTime } from "./startTime.ts"
 import { maxWaiting, positiveMillis } from "./timeControl.ts"
 
 type Built<R> = Effect.Success<ReturnType<typeof build<R, unknown>>>
@@ -41,6 +42,7 @@ export const run = Effect.fnUntraced(function*<A, E, R = never, E2 = never, R2 =
   observer?: (event: SimulationEvent) => Synchronous
 ) {
   const { checkEvery = "100 millis", faults: schedule = [], invariants = [] } = options
+  yield* setStartTime(options.startTime)
   const network = yield* SimulatedNetwork.make({ seed: options.seed, link: options.link })
   const interval = yield* positiveMillis("checkEvery", checkEvery)
   const nodesScope = yield* Scope.make()

@@ -33,6 +33,7 @@ const simulationOptions = {
   checkEvery: true,
   settle: true,
   atMost: true,
+  startTime: true,
   hostAccess: true,
   seeds: true,
   maxShrinks: true,
