@@ -1,0 +1,188 @@
+/** Which runs of a job are repeated after a stop, a crash or a lost lease, and which are not. */
+import type { CronOptions, CronRun, GossipNode } from "@effect-gossip/promises"
+import { EventEmitter, once } from "node:events"
+import { describe, expect, test } from "vitest"
+import { aborted, threeNodes } from "../support.ts"
+
+const nightly = "0 3 * * *"
+
+const beforeThree = () => threeNodes({ startTime: new Date("2030-01-01T02:59:55Z"), allowDefects: true })
+
+/** Schedules a job at three nodes, and waits for its first attempt. `times` has the scheduled time of each attempt. */
+const startJob = async (schedule: string, job: (run: CronRun, node: GossipNode) => unknown, options?: CronOptions) => {
+  const { cluster } = await beforeThree()
+  const times: Array<string> = []
+  let first: GossipNode | undefined
+  const boot = (node: GossipNode) =>
+    node.cron("invoices", schedule, (run) => {
+      first ??= node
+      times.push(run.scheduledAt.toISOString().slice(14, 19))
+      return job(run, node)
+    }, options)
+  for (const node of cluster.nodes) await boot(node)
+  const holder = await cluster.until(() => first)
+  return { boot, cluster, holder, times }
+}
+
+const fail = (): never => {
+  throw new Error("the query has failed")
+}
+
+/** Returns a job whose database is closed at the first node that runs it. */
+const failAtFirstNode = () => {
+  let closing: GossipNode | undefined
+  return (_: CronRun, node: GossipNode) => {
+    closing ??= node
+    if (node === closing) fail()
+  }
+}
+
+describe("a run that fails", () => {
+  test.for(["close", "crash"])("is repeated if a %s follows", async (end) => {
+    const { cluster, holder, times } = await startJob(nightly, failAtFirstNode())
+    await cluster.advance(30_000)
+    await (end === "close" ? holder.close() : cluster.crash(holder))
+    await cluster.advance(15_000)
+    expect(times).toEqual(["00:00", "00:00"])
+  })
+
+  test("is not repeated if the stop comes more than a minute later", async () => {
+    const { cluster, holder, times } = await startJob(nightly, failAtFirstNode())
+    await cluster.advance(62_000)
+    await holder.close()
+    await cluster.advance(10_000)
+    expect(times).toEqual(["00:00"])
+  })
+
+  test("is repeated although later runs have failed before the stop", async () => {
+    const { cluster, holder, times } = await startJob("*/10 * * * * *", failAtFirstNode())
+    await cluster.advance(22_000)
+    await holder.close()
+    await cluster.advance(10_000)
+    expect(times).toEqual(["00:00", "00:10", "00:20", "00:00", "00:20", "00:30"])
+  })
+
+  test("is not repeated after a minute, although all later runs have failed too", async () => {
+    const { cluster, holder, times } = await startJob("*/20 * * * * *", failAtFirstNode())
+    await cluster.advance(85_000)
+    await holder.close()
+    await cluster.advance(10_000)
+    expect(times.slice(5)).toEqual(["00:40", "01:20"])
+  })
+
+  test("is not repeated if a later run has succeeded", async () => {
+    const failFirstRun = ({ scheduledAt }: CronRun) => scheduledAt.getUTCSeconds() === 0 && fail()
+    const { cluster, holder, times } = await startJob("*/10 * * * * *", failFirstRun)
+    await cluster.advance(12_000)
+    await holder.close()
+    await cluster.advance(10_000)
+    expect(times).toEqual(["00:00", "00:10", "00:20"])
+  })
+
+  test.for([3, 1])("because of a bug gets at most %d attempts in a rolling deploy", async (maxAttempts) => {
+    const { boot, cluster, times } = await startJob(nightly, fail, { maxAttempts })
+    await cluster.advance(10_000)
+    for (const node of [...cluster.nodes]) {
+      await boot(await cluster.start(`${node.name}2`))
+      await node.close()
+      await cluster.advance(8000)
+    }
+    expect(times.length).toBeLessThanOrEqual(maxAttempts)
+  })
+
+  test("does not loop if its process shuts down after each failure, and is restarted", async () => {
+    const { boot, cluster, times } = await startJob(nightly, fail)
+    for (const node of cluster.nodes) await node.close()
+    for (let start = 0; start < 6; start++) {
+      const node = await cluster.start("a")
+      const before = times.length
+      await boot(node)
+      for (let second = 0; second < 40 && times.length === before; second++) await cluster.advance(1000)
+      await node.close()
+    }
+    expect(times).toHaveLength(3)
+  })
+})
+
+describe("a run that returns after its abort", () => {
+  type Job = (signal: AbortSignal, step: Promise<void>) => Promise<unknown>
+
+  /** Stops the holder while the job waits for `step`. */
+  const countAttempts = async (job: Job): Promise<number> => {
+    const step = Promise.withResolvers<void>()
+    const { cluster, holder, times } = await startJob(nightly, ({ signal }) => job(signal, step.promise))
+    const closed = holder.close()
+    await cluster.advance(500)
+    step.resolve()
+    await closed
+    await cluster.advance(5000)
+    return times.length
+  }
+
+  test.for<[string, Job]>([
+    ["reads `aborted`", (signal, step) => step.then(() => signal.aborted)],
+    ["reads `reason`", (signal, step) => step.then(() => signal.reason)],
+    ["catches `throwIfAborted`", (signal, step) => step.then(() => signal.throwIfAborted()).catch(() => {})],
+    ["has a listener", (signal, step) => Promise.race([aborted(signal), step])],
+    ["has set `onabort`", (signal, step) => {
+      // oxlint-disable-next-line unicorn/prefer-add-event-listener -- the test is about this property
+      signal.onabort = () => {}
+      return step
+    }],
+    ["reads a signal of `AbortSignal.any`", (signal, step) => {
+      const derived = AbortSignal.any([signal, new AbortController().signal])
+      return step.then(() => derived.aborted)
+    }],
+    ["swallows the error of an aborted call", (signal, step) => {
+      return Promise.race([once(new EventEmitter(), "answer", { signal }).catch(() => {}), step])
+    }]
+  ])("is repeated if it %s", async ([, job]) => {
+    expect(await countAttempts(job)).toBe(2)
+  })
+
+  test.for<[string, Job]>([
+    ["ignores its signal", (_, step) => step],
+    ["has checked its signal only before its last step", async (signal, step) => {
+      signal.throwIfAborted()
+      if (!signal.aborted) await step
+    }],
+    ["has passed its signal only to an earlier step", async (signal, step) => {
+      const server = new EventEmitter()
+      const answer = once(server, "answer", { signal })
+      server.emit("answer")
+      await answer
+      await step
+    }]
+  ])("is not repeated if it %s", async ([, job]) => {
+    expect(await countAttempts(job)).toBe(1)
+  })
+
+  test("is not repeated if it has stopped its own job", async () => {
+    const { cluster } = await beforeThree()
+    let sent = 0
+    for (const node of cluster.nodes) {
+      const job = await node.cron("launch", nightly, async ({ signal }) => {
+        // `fetch` leaves such a listener behind.
+        signal.addEventListener("abort", () => {})
+        await Promise.resolve(sent++)
+        await job.stop()
+      })
+    }
+    await cluster.until(() => sent > 0)
+    await cluster.advance(10_000)
+    expect(sent).toBe(1)
+  })
+})
+
+test("a new schedule does not apply to the past", async () => {
+  const { a, cluster } = await beforeThree()
+  const times: Array<string> = []
+  const schedule = (cron: string) =>
+    a.cron("invoices", cron, ({ scheduledAt }) => times.push(scheduledAt.toISOString().slice(14, 19)))
+  const job = await schedule("0,30 * * * * *")
+  await cluster.advance(25_000)
+  await job.stop()
+  await schedule("15,45 * * * * *")
+  await cluster.advance(10_000)
+  expect(times).toEqual(["00:00"])
+})
