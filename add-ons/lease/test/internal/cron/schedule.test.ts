@@ -6,16 +6,16 @@ import { type Parsed, parseSchedule } from "../../../src/internal/cron/schedule.
 const problemOf = (parsed: Parsed): string => Result.isFailure(parsed) ? parsed.failure : "accepted"
 
 it.each([
-  ["@yearly", "2031-01-01T00:00Z"],
-  ["@annually", "2031-01-01T00:00Z"],
-  ["@monthly", "2030-02-01T00:00Z"],
-  ["@weekly", "2030-01-06T00:00Z"],
-  [" @Daily\n", "2030-01-02T00:00Z"],
-  ["@MIDNIGHT", "2030-01-02T00:00Z"],
-  ["@hourly", "2030-01-01T01:00Z"]
+  ["@yearly", "2031-01-01T00:00:00.000Z"],
+  ["@annually", "2031-01-01T00:00:00.000Z"],
+  ["@monthly", "2030-02-01T00:00:00.000Z"],
+  ["@weekly", "2030-01-06T00:00:00.000Z"],
+  [" @Daily\n", "2030-01-02T00:00:00.000Z"],
+  ["@MIDNIGHT", "2030-01-02T00:00:00.000Z"],
+  ["@hourly", "2030-01-01T01:00:00.000Z"]
 ])("%j is next due at %s", (nickname, expected) => {
   const cron = Result.getOrThrow(parseSchedule(nickname))
-  assert.deepStrictEqual(Cron.next(cron, "2030-01-01T00:00Z"), new Date(expected))
+  assert.strictEqual(Cron.next(cron, "2030-01-01T00:00Z").toISOString(), expected)
 })
 
 it.each([
