@@ -55,3 +55,18 @@ it("gets its turn although the next run is always due", () => {
   })
   assert.strictEqual(locks, 1)
 })
+
+it.each([
+  ["one process", ["n2"], []],
+  ["two processes", ["n2", "n3"], []],
+  ["two processes, after the job's holder has stopped,", ["n2", "n3"], ["n0"]]
+])("that %s take without a pause does not starve the job", (_, lockers, stopped) => {
+  const { locks, runs } = run("*/5 * * * * *", 100, function*(sim, lock) {
+    for (const node of lockers) yield* sim.on(node, Effect.forkScoped(Effect.forever(lock)))
+    yield* sim.advance("1 second")
+    for (const node of stopped) yield* sim.stop(node)
+    yield* sim.advance(33_000 - sim.now())
+  })
+  assert.strictEqual(runs, 6)
+  assert.isAbove(locks, 30)
+})
