@@ -18,6 +18,8 @@ catalog:
   "@types/react-dom": 19.3.0
   effect: 4.2.3
   fastify: 5.12.10
+  fastify-4: npm:fastify@4.29.1
+  fastify-rate-limit-9: npm:@fastify/rate-limit@9.1.0
   pino: 10.4.0
   react: 19.3.1
   react-dom: 19.3.1
