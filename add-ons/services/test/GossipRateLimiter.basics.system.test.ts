@@ -1,5 +1,5 @@
 import { GossipRateLimiter } from "@effect-gossip/services"
-import { Fault } from "@effect-gossip/testkit"
+import { Fault, Operation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Duration, Effect, Layer } from "effect"
@@ -77,6 +77,24 @@ for (const algorithm of algorithms) {
         concurrency: 5
       })
       assert.strictEqual(counts.reduce((sum, count) => sum + count), 98)
+    })
+  )
+
+  it.simulation(
+    `${algorithm}: two windows on one key count separately, and a changed limit keeps its count, through a deploy`,
+    { nodes: 3, layer },
+    Effect.fnUntraced(function*(sim) {
+      const admitted = (node: number, count: number, limit: number, window: Duration.Input) =>
+        sim.on(sim.running()[node]!, burst(count, { algorithm, key: "x", limit, window }))
+      yield* sim.advance("3 seconds")
+      assert.strictEqual(yield* admitted(0, 20, 10, "10 seconds"), 10)
+      assert.strictEqual(yield* admitted(1, 7, 10, "1 day"), 7)
+      assert.strictEqual(yield* admitted(2, 4, 10, "7 days"), 4)
+      yield* sim.perform(Operation.rollingDeploy())
+      assert.strictEqual(yield* admitted(0, 20, 10, "1 day"), 3)
+      assert.strictEqual(yield* admitted(1, 20, 10, "7 days"), 6)
+      // A window grants the difference at once, and a bucket refills up to it.
+      assert.strictEqual(yield* admitted(2, 20, 12, "1 day"), algorithm === "fixed-window" ? 2 : 0)
     })
   )
 

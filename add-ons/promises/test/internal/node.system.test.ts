@@ -34,6 +34,34 @@ describe("a rate limit", () => {
     expect(await b.limit("ada", options)).toMatchObject({ allowed: true })
   })
 
+  it.for([100, 5])("counts %i per second apart from 5 per 15 minutes, on one key", async (limit) => {
+    const { a, b, cluster } = await threeNodes()
+
+    let logins = 0
+    for (let attempt = 0; attempt < 20; attempt++) {
+      expect(await a.limit("ada", { limit, window: 1000 })).toMatchObject({ allowed: true, remaining: limit - 1 })
+      const { allowed } = await b.limit("ada", { limit: 5, window: 900_000 })
+      if (allowed) logins++
+      await cluster.advance(2000)
+    }
+
+    expect(logins).toBe(5)
+    expect(await a.limit("ada", { limit: 7, window: 900_000 })).toMatchObject({ allowed: true, remaining: 1 })
+  })
+
+  it("keeps the count of a window that lasts until midnight", async () => {
+    const { cluster } = await threeNodes({ startTime: new Date("2030-01-01T12:00:00Z") })
+
+    const results = []
+    for (const node of cluster.nodes) {
+      const window = Date.parse("2030-01-02T00:00:00Z") - cluster.now().getTime()
+      results.push((await node.limit("ada", { limit: 2, window })).allowed)
+      await cluster.advance(2000)
+    }
+
+    expect(results).toEqual([true, true, false])
+  })
+
   it("refuses a window that is no number", async () => {
     const { a } = await threeNodes()
 

@@ -28,7 +28,7 @@ import * as Schedule from "effect/Schedule"
 import * as Semaphore from "effect/Semaphore"
 import { monotonicTime } from "../monotonicTime.ts"
 import { makeWorker } from "../worker.ts"
-import type { Counts, Entry } from "./counts.ts"
+import { type Counts, type Entry, toKeyedCount } from "./counts.ts"
 import type { KeyOwners } from "./keyOwners.ts"
 import { maxBatch } from "./messages.ts"
 import type { Peers } from "./peers.ts"
@@ -66,7 +66,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
 
   /** Sends counts to their owner. If that fails, or the peer is leaving, a later scan sends the counts again. */
   const sendBatch = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
-    const batch = counts.read(entries.map(([key]) => key), now())
+    const batch = entries.map(([key, entry]) => toKeyedCount(key, entry, now())).filter((count) => count.timeToLive > 0)
     const peerRole = yield* peers.call(
       owner,
       Math.max(timeout, minMergeTimeout),
@@ -77,8 +77,10 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
   }, Effect.ignore())
 
   const scan = Effect.gen(function*() {
-    // Limit the scan to the current number of counts, because new requests could otherwise prolong it without end.
-    for (const page of Iterable.chunksOf(Iterable.take(counts.entries, counts.entries.size), maxBatch)) {
+    // Limit the scan to the current number of keys, because new requests could otherwise prolong it without end.
+    const keys = Iterable.take(counts.entries, counts.entries.size)
+    const all = Iterable.flatMap(keys, ([key, entries]) => entries.map((entry) => [key, entry] as const))
+    for (const page of Iterable.chunksOf(all, maxBatch)) {
       const owners = peers.owners()
       const misplaced = page.filter(([key, { knownTo }]) => {
         const owner = owners.ownerOf(key)

@@ -76,7 +76,11 @@ export type Count = typeof Count.Type
  */
 export type Answer = Count & { readonly result: number }
 
-const KeyedCount = Schema.Struct({ ...Count.fields, key: Key })
+/** The numbers of a check that tell the counts of one key apart: see `rates.ts`. */
+const Rate = Schema.Struct({ limit: Amount, refillMillis: Amount })
+export type Rate = typeof Rate.Type
+
+const KeyedCount = Schema.Struct({ ...Count.fields, key: Key, rate: Schema.optionalKey(Rate) })
 export type KeyedCount = typeof KeyedCount.Type
 
 const adaptive = { key: Schema.String, tokens: Amount }

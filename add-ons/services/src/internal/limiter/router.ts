@@ -29,6 +29,7 @@ import type { KeyOwners } from "./keyOwners.ts"
 import { type Answer, answerSize, type Check, maxBatch, maxHops } from "./messages.ts"
 import { answerReader, type NumberedCheck, packAnswers, packChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
+import { maxCountsPerKey, rateOf } from "./rates.ts"
 import { RecentAnswers } from "./recentAnswers.ts"
 
 interface WaitingCheck extends NumberedCheck {
@@ -153,8 +154,10 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
   const refreshAndAnswer = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: KeyOwners) {
     const sources = handoff.sources()
     if (sources.length > 0) {
-      const keys = [...new Set(batch.map(({ check }) => check.key))]
-      yield* Effect.forEach(sources, (source) => mergeCountsOf(source, keys, trip), concurrently)
+      // All counts of the keys of one call must fit into its answer.
+      const pages = Arr.chunksOf(new Set(batch.map(({ check }) => check.key)), maxBatch / maxCountsPerKey)
+      const reads = Arr.cartesianWith(sources, pages, (source, keys) => mergeCountsOf(source, keys, trip))
+      yield* Effect.all(reads, concurrently)
     }
     if (owners !== peers.owners()) return yield* route(batch, trip)
     // After the last hop, this node answers even for keys that it does not own.
@@ -176,7 +179,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
       const next = answerReader(rows)
       for (const { check, complete } of batch) {
         const answer = next()
-        counts.merge(check.key, answer, owner, time)
+        counts.merge(check.key, { ...answer, rate: rateOf(check) }, owner, time)
         complete(answer)
       }
     }

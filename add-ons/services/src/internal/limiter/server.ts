@@ -12,7 +12,7 @@ import type { RateLimiterStore } from "effect/persistence/RateLimiter"
 import { monotonicTime } from "../monotonicTime.ts"
 import type { Counts } from "./counts.ts"
 import type { CountHandoff } from "./handoff.ts"
-import { endpoint, type KeyedCount, Requests, type Role } from "./messages.ts"
+import { endpoint, type KeyedCount, maxBatch, Requests, type Role } from "./messages.ts"
 import { unpackChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
 import type { Router } from "./router.ts"
@@ -48,7 +48,8 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handoff, pee
         Effect.andThen(trackCheck),
         Effect.andThen(router.serve(trip, unpackChecks(checks.keys, checks.rows), hops))
       ),
-    read: ({ keys, role }, call) => Effect.map(recordRole(role, call), () => counts.read(keys, now())),
+    read: ({ keys, role }, call) =>
+      Effect.map(recordRole(role, call), () => counts.read(keys, now()).slice(0, maxBatch)),
     merge: ({ counts, role }, call) => Effect.map(recordRole(role, call), (sender) => merge(counts, sender)),
     // The caller may have lost the counts that it once had, so forget what it knows before sending.
     handOver: ({ role }, call) =>

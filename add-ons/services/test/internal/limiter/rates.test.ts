@@ -1,0 +1,56 @@
+import { assert, it } from "@effect/vitest"
+import { Duration } from "effect"
+import { Counts, keyOf } from "../../../src/internal/limiter/counts.ts"
+import { maxCountsPerKey } from "../../../src/internal/limiter/rates.ts"
+
+const hour = 3_600_000
+
+/** Returns a function that takes one token as Effect does, and returns the level of the count. */
+const taker =
+  (counts: Counts, key: string = keyOf("window", "ada")) =>
+  (limit: number, window: number, now: number = 0, onExceeded: "fail" | "delay" = "fail"): number => {
+    const refillMillis = Duration.toMillis(Duration.divideUnsafe(Duration.millis(window), limit))
+    const allowOverflow = onExceeded === "delay"
+    return counts.consume({ key, tokens: 1, limit: allowOverflow ? 0 : limit, refillMillis, allowOverflow }, now).result
+  }
+
+it("a changed limit keeps its count, although Effect rounds the time per token", () => {
+  const take = taker(new Counts(10))
+  assert.deepStrictEqual([3, 7, 700_000_001, 11].map((limit) => take(limit, hour)), [1, 2, 3, 4])
+})
+
+it("a short window stays apart from a long one that ends at the same time", () => {
+  const take = taker(new Counts(10))
+  assert.deepStrictEqual([take(10, 10_000), take(10, 5000), take(10, 5000, 5000), take(10, 10_000, 5000)], [1, 1, 1, 2])
+})
+
+it("a bucket stays apart from one that is full when its window would end", () => {
+  const take = taker(new Counts(10), keyOf("bucket", "ada"))
+  assert.deepStrictEqual([take(60, 60_000), take(60, 1000)], [59, 59])
+})
+
+it("a window that is computed from its end keeps its count", () => {
+  const take = taker(new Counts(10))
+  assert.deepStrictEqual([0, 5000, 70_000].map((now) => take(5, hour - now, now + 20)), [1, 2, 3])
+})
+
+it("delaying and failing requests share the count of one limit, in either order", () => {
+  for (const modes of [["delay", "fail", "delay"], ["fail", "delay", "fail"]] as const) {
+    const take = taker(new Counts(10))
+    assert.deepStrictEqual(modes.map((mode) => take(5, hour, 0, mode)), [1, 2, 3])
+  }
+})
+
+it("a count that arrives without a rate goes on", () => {
+  const counts = new Counts(10)
+  counts.merge(keyOf("window", "ada"), { level: 3, timeToLive: 1000, age: 0 }, "other", 0)
+  assert.strictEqual(taker(counts)(5, hour), 4)
+})
+
+it("ever new lengths neither lift a limit nor add ever more counts", () => {
+  const counts = new Counts(10)
+  const take = taker(counts)
+  const levels = Array.from({ length: 100 }, (_, index) => take(5, hour + index * 1000))
+  assert.strictEqual(levels.filter((level) => level <= 5).length, 5 + maxCountsPerKey - 1)
+  assert.lengthOf(counts.read([keyOf("window", "ada")], 0), maxCountsPerKey)
+})
