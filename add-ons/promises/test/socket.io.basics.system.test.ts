@@ -16,7 +16,10 @@ const timeout = 120_000
 const startServer = async (node: GossipNode, options: AdapterOptions) => {
   const http = createServer().listen(0, "127.0.0.1")
   await once(http, "listening")
-  const io = new Server(http, { adapter: createAdapter(node, { requestsTimeout: timeout, ...options }) })
+  const io = new Server(http, {
+    adapter: createAdapter(node, { requestsTimeout: timeout, ...options }),
+    cleanupEmptyChildNamespaces: true
+  })
   onTestFinished(() => io.close())
 
   const connect = async (namespace = "/", options: SocketOptions = {}) => {
@@ -319,6 +322,45 @@ describe("the socket.io adapter", () => {
     await c.io.close()
 
     expect(await settle(a.io.fetchSockets())).toHaveLength(2)
+  })
+})
+
+describe("a namespace that socket.io has removed after its last socket", () => {
+  const startRoom = async () => {
+    const { a, b, ...rest } = await threeServers({ requestsTimeout: 10_000 })
+    for (const { io } of [a, b]) io.of(/^\/room/)
+    const [last, remote] = [await a.connect("/room"), await b.connect("/room")]
+    await rest.cluster.advance(1000)
+    return { ...rest, last: last.socket, remote: remote.socket }
+  }
+
+  it("answers fetchSockets in the disconnect listener", async () => {
+    const { last, remote, settle } = await startRoom()
+    const sockets = new Promise((resolve) => last.on("disconnect", () => resolve(last.nsp.fetchSockets())))
+
+    last.disconnect()
+
+    expect(await settle(sockets)).toMatchObject([{ id: remote.id }])
+  })
+
+  it("completes a request that had begun before", async () => {
+    const { last, remote, settle } = await startRoom()
+    remote.nsp.on("ping", (answer) => answer("pong"))
+    const answers = last.nsp.serverSideEmitWithAck("ping")
+
+    last.disconnect()
+
+    expect(await settle(answers)).toEqual(["pong"])
+  })
+
+  it("does not wait for a server that goes", async () => {
+    const { cluster, last, settle } = await startRoom()
+    last.disconnect()
+    const answers = last.nsp.serverSideEmitWithAck("never answered")
+
+    await cluster.crash("b")
+
+    expect(await settle(answers)).toEqual([])
   })
 })
 
