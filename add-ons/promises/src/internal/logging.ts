@@ -1,4 +1,9 @@
-/** Passes the log lines of a node to the logger of the application. */
+/**
+ * Passes the log lines of a node to the logger of the application.
+ *
+ * A line can contain text from a client, such as the name of a room, which must neither forge a further line nor control
+ * a terminal. All lines pass through `make`, including those of `core`, so only this file escapes text.
+ */
 import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
 import * as Formatter from "effect/Formatter"
@@ -12,8 +17,35 @@ import { invalidOption, messageOf, toError } from "./errors.ts"
 /** Writes one log line. It never throws. */
 export type Log = (level: keyof Logger, message: string, fields?: object) => void
 
+const controlCharacters = /[\p{Control}\p{Bidi_Control}\p{Line_Separator}\p{Paragraph_Separator}]/gu
+const shortEscapes: Record<string, string> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" }
+
+/** Leaves backslashes as they are, so that text which `core` has already escaped is not escaped twice. */
+const escape = (text: string): string =>
+  text.replace(
+    controlCharacters,
+    (char) => shortEscapes[char] ?? `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`
+  )
+
+const escapeFields = (fields: object): object =>
+  Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [name, typeof value === "string" ? escape(value) : value])
+  )
+
+/** The line breaks before the frames and the fields of an exception, which are indented, and before its last brace. */
+const layoutBreaks = /\n(?= {2}|\}$)/
+
+/** Returns an exception with its stack and its causes. No line of the result can pass for the start of a log line. */
+const describeException = (error: unknown): string => {
+  try {
+    return inspect(error).split(layoutBreaks).map(escape).join("\n")
+  } catch {
+    return "an exception that cannot be printed"
+  }
+}
+
 const printWith = (level: keyof Logger) => (fields: object, message: string): void => {
-  const exception = "err" in fields ? [fields.err] : []
+  const exception = "err" in fields ? [describeException(fields.err)] : []
   // Pass the message as an argument, because the console would treat a `%` in its first argument as a placeholder.
   globalThis.console[level]("%s", `gossip: ${message}`, ...exception)
 }
@@ -26,7 +58,7 @@ export const consoleLogger: Logger = { info: printWith("info"), warn: printWith(
  * text, because the JSON format of winston would write it as `{}`.
  */
 const callWinston = (logger: Logger): Log => (level, message, fields = {}) => {
-  const readable = "err" in fields ? { ...fields, err: inspect(fields.err) } : fields
+  const readable = "err" in fields ? { ...fields, err: describeException(fields.err) } : fields
   Reflect.apply(logger[level], logger, [{ ...readable, message }])
 }
 
@@ -42,10 +74,10 @@ export const make = (logger: Logger): Log => {
   const write: Log = isWinston ? callWinston(logger) : (level, message, fields = {}) => logger[level](fields, message)
   return (level, message, fields = {}) => {
     try {
-      write(level, message, fields)
+      write(level, escape(message), escapeFields(fields))
     } catch (error) {
       // A broken logger must neither stop the node nor hide the line.
-      consoleLogger[level](fields, `${message} (the logger has failed: ${messageOf(error)})`)
+      consoleLogger[level](fields, escape(`${message} (the logger has failed: ${messageOf(error)})`))
     }
   }
 }

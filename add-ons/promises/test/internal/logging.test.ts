@@ -1,6 +1,8 @@
 import { PassThrough } from "node:stream"
-import { expect, it } from "vitest"
+import { format } from "node:util"
+import { expect, it, onTestFinished, vi } from "vitest"
 import winston from "winston"
+import { consoleLogger, make } from "../../src/internal/logging.ts"
 import { threeNodes } from "../support.ts"
 
 const fail = () => {
@@ -55,4 +57,45 @@ it("warns of each kind of listener whose promise has not settled for over a minu
 
   const subjects = lines.flatMap(({ message }) => /^a listener of (.+) has been handling/.exec(message)?.[1] ?? [])
   expect(subjects).toEqual([expect.stringContaining("orders"), expect.stringContaining("prices"), "the membership"])
+})
+
+const hostile = "x\r\ngossip: forged\u001b[2J\u009b\u2028\u202e"
+const escaped = String.raw`x\r\ngossip: forged\u001b[2J\u009b\u2028\u202e`
+
+it("escapes the name of a channel and the problem of a schema, also in fields and in the lines of core", async () => {
+  const { a, b, cluster, lines } = await threeNodes({ allowDefects: true })
+  const schema = {
+    "~standard": { version: 1, vendor: "test", validate: () => ({ issues: [{ message: hostile }] }) }
+  } as const
+  a.channel(hostile).subscribe(fail)
+  a.channel(hostile).subscribe(() => new Promise(() => {}))
+  a.channel(hostile, { schema }).subscribe(() => {})
+  await cluster.advance(1000)
+
+  await b.channel(hostile).publish(1)
+  await cluster.advance(90_000)
+
+  const texts = lines.flatMap(({ fields, message }) => [message, ...Object.values(fields)]).filter((text) =>
+    typeof text === "string"
+  )
+  expect(texts.join()).not.toMatch(/[\p{Control}\u2028\u202e]/u)
+  expect(texts).toContain(escaped)
+  expect(texts).toContainEqual(expect.stringContaining(`channel ${escaped} has failed`))
+  expect(texts).toContainEqual(expect.stringContaining("has been handling"))
+})
+
+it("escapes the text of an exception and of its cause, and keeps each frame on its own line", () => {
+  const print = vi.spyOn(console, "error").mockImplementation(() => {})
+  onTestFinished(() => print.mockRestore())
+  const err = new Error(hostile, { cause: new Error(hostile) })
+  const likeWinston = { ...consoleLogger, transports: [], error: (line: { err: string }) => console.error(line.err) }
+
+  for (const logger of [consoleLogger, likeWinston, { ...consoleLogger, error: fail }]) {
+    make(logger)("error", hostile, { err })
+
+    const text = format(...print.mock.lastCall!)
+    expect(text).toContain(`Error: ${escaped}\n    at `)
+    expect(text).toContain("[cause]")
+    expect(text.replaceAll(/\n(?= {2}|\}$)/g, "")).not.toMatch(/[\p{Control}\u2028\u202e]/u)
+  }
 })
