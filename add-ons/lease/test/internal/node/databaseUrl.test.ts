@@ -181,6 +181,12 @@ describe("a mistake around the URL fails the start, and the error hides the pass
     [withUrl(`${unreachable}?schema=staging&options=-csearch_path%3Dshop`), "ignores the parameter schema"],
     [withUrl(`${unreachable}?schema=a&options=-csearch_path%3Da&options=-cjit%3Doff`), "ignores the parameter schema"],
     [withUrl(`postgresql://localhost:1/shop?user=shop&password=${password}`), "ECONNREFUSED"],
+    [withUrl(`postgres://shop:${password}@/shop`), "For a Unix socket, write"],
+    [withUrl(`postgres://shop:a@/${password}?host=b@db/shop`), "the URL is malformed"],
+    [withUrl(`postgres://shop@/shop?host=/dev/null;password=${password}`), "the URL is malformed"],
+    [withUrl(`postgres://shop:${password}@/shop?host=/dev/null`), "cannot connect to PostgreSQL at /dev/null"],
+    [withUrl(`${unreachable}?sslrootcert=/dev/null`), "Add sslmode=require"],
+    [withUrl(`${unreachable}?sslmode=require&sslrootcert=/dev/null;password=${password}`), "cannot read the file"],
     [withUrl("sqlite::memory:"), "cannot share a database in memory"],
     // Windows takes `leases.db` for a file server, so only the advice is the same on all systems
     [withUrl("sqlite://leases.db"), "Name a file"],
