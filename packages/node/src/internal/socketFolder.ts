@@ -12,7 +12,7 @@ import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { toInvalidOption } from "./invalidOption.ts"
 import { mayBeListening } from "./listening.ts"
-import { checkPrivate, defaultParent, machine, makeFolder, user } from "./localFolder.ts"
+import { checkPrivate, defaultParent, machine, makeFolder, suitableDirectory, user } from "./localFolder.ts"
 
 /** The longest path of a socket on macOS, in bytes. Linux allows 107. Node can cut a longer path without an error. */
 const maxPathSize = 103
@@ -99,7 +99,7 @@ export const sweep = (localDirectory: string | undefined) =>
 
 const unusable = toInvalidOption(
   "socket",
-  "Set GOSSIP_LOCAL_DIRECTORY to a private, writable directory, or set GOSSIP_SOCKET=false"
+  `Set GOSSIP_LOCAL_DIRECTORY to ${suitableDirectory}, or set GOSSIP_SOCKET=false`
 )
 
 /**

@@ -59,6 +59,25 @@ it.effect("a new host name hides no data", () =>
     assert.strictEqual(yield* findData, own)
   }))
 
+it.effect("without a data folder, a new host name takes the private folder whose database was written last", () =>
+  Effect.gen(function*() {
+    const parent = yield* temporaryDirectory
+    const findFolder = Effect.map(open("chat", parent), ({ folder }) => folder)
+    const own = yield* findFolder
+    const ofHost = (host: string) => own.replace(/[^.]+$/, host)
+    for (const [host, time] of [["a", 1000], ["b", 3000], ["c", 2000]] as const) {
+      Fs.mkdirSync(ofHost(host), { mode: 0o700 })
+      Fs.writeFileSync(Path.join(ofHost(host), "leases.sqlite"), "")
+      Fs.utimesSync(Path.join(ofHost(host), "leases.sqlite"), time, time)
+    }
+    // running processes may use the folder of the current name
+    assert.strictEqual(yield* findFolder, own)
+    Fs.rmSync(own, { recursive: true })
+    assert.strictEqual(yield* findFolder, ofHost("b"))
+    Fs.utimesSync(Path.join(ofHost("a"), "leases.sqlite"), 4000, 4000)
+    assert.strictEqual(yield* findFolder, ofHost("b"))
+  }))
+
 const replaceByLink = (path: string) => {
   Fs.renameSync(path, `${path}.target`)
   Fs.symlinkSync(`${path}.target`, path)
