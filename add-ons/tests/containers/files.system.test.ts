@@ -79,7 +79,7 @@ describe.skipIf(!hasNamespaces)("a deployed container", { timeout: 120_000 }, ()
       Effect.gen(function*() {
         const { deploy, volume } = yield* makeHost
         const env = { GOSSIP_LOCAL_DIRECTORY: "data", ...!isOnDisk(volume) && { GOSSIP_ALLOW_EPHEMERAL_FILES: "true" } }
-        const outputs = yield* Effect.replicateEffect(deploy(`app ${feature}`, env), 3)
+        const outputs = yield* Effect.forEach([1, 2, 3], () => deploy(`app ${feature}`, env))
         assert.deepStrictEqual(outputs.flatMap(outcomes), ["result", "result", "result"])
         assert.deepStrictEqual(Fs.globSync("*/leases.sqlite", { cwd: volume }), ["shop.0.container-1/leases.sqlite"])
         if (feature === "entity") assert.include(outputs[2], "result: 3")
