@@ -34,6 +34,12 @@ it("a window that is computed from its end keeps its count", () => {
   assert.deepStrictEqual([0, 5000, 70_000].map((now) => take(5, hour - now, now + 20)), [1, 2, 3])
 })
 
+it("a window that is computed from its end in whole seconds keeps its count", () => {
+  const take = taker(new Counts(10))
+  const secondsLeft = (now: number) => Math.ceil((hour - now) / 1000)
+  assert.deepStrictEqual([0, 5999, 70_600].map((now) => take(5, 1000 * secondsLeft(now), now + 20)), [1, 2, 3])
+})
+
 it("delaying and failing requests share the count of one limit, in either order", () => {
   for (const modes of [["delay", "fail", "delay"], ["fail", "delay", "fail"]] as const) {
     const take = taker(new Counts(10))
@@ -50,7 +56,7 @@ it("a count that arrives without a rate goes on", () => {
 it("ever new lengths neither lift a limit nor add ever more counts", () => {
   const counts = new Counts(10)
   const take = taker(counts)
-  const levels = Array.from({ length: 100 }, (_, index) => take(5, hour + index * 1000))
+  const levels = Array.from({ length: 100 }, (_, index) => take(5, hour + index * 2000))
   assert.strictEqual(levels.filter((level) => level <= 5).length, 5 + maxCountsPerKey - 1)
   assert.lengthOf(counts.read([keyOf("window", "ada")], 0), maxCountsPerKey)
 })
