@@ -169,6 +169,25 @@ describe("in a partition", () => {
       })
   )
 
+  it.simulation("work that opens the map, and cannot get the writes, fails and frees the lock", {
+    nodes: 3,
+    layer: ({ name }) => name === "n2" ? withoutMap : layer
+  }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.advance("3 seconds")
+      yield* sim.partition(["n2"])
+      yield* sim.advance("90 seconds")
+      yield* sim.on("n0", sellLocked)
+      const cutOff = yield* Effect.forkChild(Effect.flip(sim.on("n2", Lease.withLease("stock", withOwnMap(sell)))))
+      yield* sim.advance("2 seconds")
+      assert.strictEqual(yield* sim.on("n1", Effect.timeout(sellLocked, "70 seconds")), 2)
+      const { message } = yield* Fiber.join(cutOff)
+      assert.match(
+        message,
+        /Shop cannot be opened: the writes of the former holders of the lease stock have not arrived/
+      )
+    }))
+
   it.simulation("a next holder without the map does not wait", {
     nodes: 2,
     layer: ({ name }) => name === "n0" ? layer : withoutMap
