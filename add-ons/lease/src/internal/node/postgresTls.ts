@@ -26,18 +26,23 @@ const certificatesIn = (pem: string): ReadonlyArray<X509Certificate> =>
     new X509Certificate(text)
   )
 
+/** The authorities that the whole process may trust. With `--use-openssl-ca`, `default` omits those of the system. */
+const sharedStores = ["default", "bundled", "system"] as const
+
 /**
  * Returns the options with which the client verifies the server. Throws if the file has no certificate.
  *
  * As in `psql`, `verify-ca` skips the host name, because the certificate of Cloud SQL lacks the server's address. That
  * is safe only with an authority of this database. One that the whole process trusts also signs for other hosts.
  */
-const trust = (tls: typeof Tls, ca: string, mode: string): Tls.ConnectionOptions => {
-  const authorities = certificatesIn(ca)
+const trust = (tls: typeof Tls, pem: string, mode: string): Tls.ConnectionOptions => {
+  const authorities = certificatesIn(pem)
   if (authorities.length === 0) throw new Error("the file has no certificate")
+  // Pass each certificate separately, because the TLS library skips two that have no newline between them.
+  const ca = authorities.map((authority) => authority.toString())
   if (mode !== "verify-ca") return { ca }
-  const defaults = certificatesIn(tls.getCACertificates("default").join("\n"))
-  const isPrivate = authorities.every(({ subject }) => defaults.every((other) => other.subject !== subject))
+  const shared = certificatesIn(sharedStores.flatMap((store) => tls.getCACertificates(store)).join("\n"))
+  const isPrivate = authorities.every(({ subject }) => shared.every((other) => other.subject !== subject))
   return isPrivate ? { ca, checkServerIdentity: constUndefined } : { ca }
 }
 

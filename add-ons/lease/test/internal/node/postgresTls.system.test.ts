@@ -1,10 +1,12 @@
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
+import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import * as Tls from "node:tls"
 import { refusal } from "../../../../../packages/node/test/nodes.ts"
+import { root, run } from "../../../../../tests/support/processes.ts"
 import { makeAuthority } from "../../../../../tests/support/servers/certificates.ts"
 import * as Postgres from "../../../../tests/servers/postgres.ts"
 import { shareServer } from "../../../../tests/servers/shareServer.ts"
@@ -42,7 +44,19 @@ const startServer = Effect.gen(function*() {
   Fs.symlinkSync(Path.join(Path.dirname(data), `.s.PGSQL.${port}`), `${folder}/.s.PGSQL.5432`)
   const client = authority.issue("client")
   const other = (yield* makeAuthority).issue("other")
-  return { port, folder, ca: own.ca, cert: client.cert, key: client.key, otherCa: other.ca, otherKey: other.key }
+  // `cat` joins two files like this if the first one lacks its final newline.
+  const joinedCa = `${own.ca}.joined`
+  Fs.writeFileSync(joinedCa, Fs.readFileSync(other.ca, "utf8").trim() + Fs.readFileSync(own.ca, "utf8"))
+  return {
+    port,
+    folder,
+    joinedCa,
+    ca: own.ca,
+    cert: client.cert,
+    key: client.key,
+    otherCa: other.ca,
+    otherKey: other.key
+  }
 })
 
 describe.skipIf(Postgres.isSkipped)("the URL of a PostgreSQL database", { timeout: 60_000 }, () => {
@@ -75,6 +89,7 @@ describe.skipIf(Postgres.isSkipped)("the URL of a PostgreSQL database", { timeou
         [`${byName}/encrypted?sslmode=${mode}`, wrongAuthority]
       ] as const
     ),
+    [`${byName}/encrypted?sslmode=verify-full&sslrootcert=<joinedCa>`, started],
     [`${byName}/shop?sslmode=disable&sslrootcert=/missing`, started],
     [`${byName}/encrypted?sslmode=disable&sslrootcert=<ca>`, "no encryption"],
     [`${byName}/encrypted?sslmode=verify-full&sslrootcert=system`, wrongAuthority],
@@ -112,4 +127,18 @@ describe.skipIf(Postgres.isSkipped)("the URL of a PostgreSQL database", { timeou
         assert.include(yield* connect(`${byName}/encrypted?sslmode=verify-ca${query}`), started)
       }
     }))
+
+  it.live("checks the host with verify-ca if the process trusts the authority through the store of OpenSSL", () =>
+    Effect.gen(function*() {
+      const { ca, port } = yield* server
+      const start = (host: string) =>
+        run(process.execPath, ["--use-openssl-ca", `${root}/add-ons/tests/containers/program.ts`, "none"], {
+          env: {
+            SSL_CERT_FILE: ca,
+            GOSSIP_DATABASE_URL: `postgres://${user}@${host}:${port}/encrypted?sslmode=verify-ca&sslrootcert=${ca}`
+          }
+        })
+      assert.include(yield* start("localhost"), "result: 0")
+      assert.include(yield* start("127.0.0.1"), wrongHost)
+    }).pipe(Effect.provide(NodeServices.layer)))
 })
