@@ -78,6 +78,40 @@ it.effect("without a data folder, a new host name takes the private folder whose
     assert.strictEqual(yield* findFolder, ofHost("b"))
   }))
 
+/** Creates a private folder whose files were last written at the given times. */
+const writeFolder = (folder: string, times: Record<string, number>): void => {
+  Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
+  for (const [file, time] of Object.entries(times)) {
+    Fs.writeFileSync(Path.join(folder, file), "")
+    Fs.utimesSync(Path.join(folder, file), time, time)
+  }
+}
+
+it.effect("a write that is only in the write-ahead log counts for the choice of a former host name", () =>
+  Effect.gen(function*() {
+    const parent = yield* temporaryDirectory
+    const { folder: own } = yield* open("chat", parent)
+    const ofHost = (host: string) => own.replace(/[^.]+$/, host)
+    Fs.rmSync(own, { recursive: true })
+    writeFolder(ofHost("server"), { "leases.sqlite": 1000, "leases.sqlite-wal": 3000 })
+    writeFolder(ofHost("script"), { "leases.sqlite": 2000 })
+    assert.strictEqual((yield* open("chat", parent)).folder, ofHost("server"))
+  }))
+
+it.effect("a host keeps its own database after a new host name has taken another folder", () =>
+  Effect.gen(function*() {
+    const parent = yield* temporaryDirectory
+    const { folder: own } = yield* open("chat", parent)
+    const other = own.replace(/[^.]+$/, "script")
+    writeFolder(own, { "leases.sqlite": 1000 })
+    writeFolder(other, { "leases.sqlite": 2000 })
+    writeFolder(`${other}.data`, {})
+    assert.strictEqual((yield* open("chat", parent)).folder, own)
+    // the host follows the data of entities, as in version 0.1.0
+    writeFolder(`${other}.data`, { "entities.sqlite": 3000 })
+    assert.strictEqual((yield* open("chat", parent)).folder, other)
+  }))
+
 const replaceByLink = (path: string) => {
   Fs.renameSync(path, `${path}.target`)
   Fs.symlinkSync(`${path}.target`, path)
