@@ -26,7 +26,7 @@ const Types = ({ history, types }: Props) => {
           figures={[
             ["Active", Format.count(all.active)],
             ["Commit time", optional(all.commitTime, Format.millis) ?? "–"],
-            ["Overdue timers", overdue(all.overdueTimers)],
+            ["Overdue timers or tasks", overdue(all.overdueTimers)],
             ["Refused writes", Format.count(all.refusedWrites)]
           ]}
         />
@@ -39,7 +39,7 @@ const Types = ({ history, types }: Props) => {
           { title: "Active", className: "number", cell: ({ active }) => Format.count(active) },
           { title: "Commits/s", className: "number minor", cell: (row) => optional(row.commitRate, Format.decimal) },
           { title: "Commit time", className: "number minor", cell: (row) => optional(row.commitTime, Format.millis) },
-          { title: "Overdue timers", className: "number", cell: (row) => overdue(row.overdueTimers) },
+          { title: "Overdue timers or tasks", className: "number", cell: (row) => overdue(row.overdueTimers) },
           { title: "Refused writes", className: "number", cell: (row) => Format.count(row.refusedWrites) }
         ]}
       />

@@ -27,7 +27,7 @@ const Entities = Schema.Struct({
   /** Number of commits since the start of this node, and the sum of their times. */
   commits: Count,
   commitMillis: Millis,
-  /** Number of entities with a timer that is late. */
+  /** Number of entities with a timer or a task that is late. */
   overdueTimers: Count,
   /** Number of writes that the store has refused since the start of this node, because the entity had a newer owner. */
   refusedWrites: Count

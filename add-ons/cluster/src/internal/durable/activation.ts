@@ -42,9 +42,10 @@ import { Mutex } from "./mutex.ts"
 import type { Change } from "./state/draft.ts"
 import { readPart } from "./state/format.ts"
 import * as Row from "./state/row.ts"
+import { earliest } from "./state/storedWork.ts"
 import * as Steps from "./steps.ts"
 import type { StoreClient } from "./storeClient.ts"
-import { isTimerKey } from "./timers/timerCalls.ts"
+import { isTaskKey } from "./tasks/taskCalls.ts"
 import { type Group, UnstoredChanges } from "./unstoredChanges.ts"
 
 /** The things that all entities of one type share in a process. */
@@ -70,10 +71,10 @@ export interface Outcome<S> {
 const callSize = 1024
 
 /**
- * The minimum time for which the receipt of a timer's call is kept, in milliseconds. The receipt must outlast the pause
- * between two attempts of the timer, and also a time in which all processes are stopped.
+ * The minimum time for which the receipt of a task's call is kept, in milliseconds. The receipt must outlast the pause
+ * between two attempts of the task, and also a time in which all processes are stopped.
  */
-const minTimerRetention = 7 * 24 * 3600 * 1000
+const minTaskRetention = 7 * 24 * 3600 * 1000
 
 /** A `TooLarge` error quotes this many characters of a key that is too long. */
 const quotedKeyLength = 100
@@ -168,7 +169,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       // has to update its index.
       expires: Math.ceil(Math.ceil(expires / callRetention) * callRetention),
       shard,
-      wake: Row.earliest(current.timers),
+      wake: earliest(current.timers),
       events: unstored.events().filter(({ position }) => position > trim),
       trim,
       trimmed: stored.history.trimmed,
@@ -189,7 +190,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     stored = sent
     if (!unstored.isEmpty) submit()
     const change = { row: stored, events: written.flatMap(({ events }) => events) }
-    if (observer !== undefined) Steps.reportCommit(observer, key, change)
+    if (observer !== undefined) Steps.reportCommit(observer, definition, key, change)
     for (const listener of listeners) Queue.offerUnsafe(listener, change)
     onStored()
     endGroups(written, Effect.void)
@@ -211,6 +212,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     const { call, change, receipt } = outcome
     if (isLost()) return
     current = change?.row ?? current
+    if (change?.hasDroppedFields) host.monitor.onDroppedFields(key)
     version++
     renewedAt = monotonicMillis(clock)
     if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + recordLifetime))
@@ -219,7 +221,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     const group = unstored.openGroup()
     for (const event of change?.events ?? []) group.events.push(event)
     if (receipt !== undefined) {
-      const retention = Math.max(definition.keyRetention, isTimerKey(receipt.id) ? minTimerRetention : 0)
+      const retention = Math.max(definition.keyRetention, isTaskKey(receipt.id) ? minTaskRetention : 0)
       group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + retention) })
       lookups.onCommit(receipt)
     }

@@ -11,6 +11,7 @@
  * | `DurableEntity.load`   | the claim of a row, and `build`         | `entity.type`, `entity.id`, `entities.active`                 |
  * | `DurableEntity.commit` | one attempt to store a batch of commits | `commits`, `commits.refused`                                  |
  * | `DurableEntity.timer`  | one attempt of a timer                  | `entity.type`, `entity.id`, `timer.late_ms`, `timer.failures` |
+ * | `DurableEntity.task`   | one attempt of a task, with `finish`    | `entity.type`, `entity.id`, `task.late_ms`, `task.failures`   |
  *
  * @since 0.1.0
  */
@@ -37,8 +38,8 @@ export const commitTime = Metric.histogram("gossip_entity_commit_seconds", {
 })
 
 /**
- * Number of entities in the shards of this runner whose next timer is over 5 s late. A timer that has started in time
- * does not count, however long it runs. A timer that has failed counts from the end of its pause.
+ * Number of entities in the shards of this runner whose next timer or task is over 5 s late. One that has started in
+ * time does not count, however long it runs. One that has failed counts from the end of its pause.
  *
  * The runner asks the store every 5 s, and counts up to 1,000 entities. While the store is unavailable, the gauge keeps
  * its last value.
@@ -47,7 +48,7 @@ export const commitTime = Metric.histogram("gossip_entity_commit_seconds", {
  * @since 0.1.0
  */
 export const overdueTimers = Metric.gauge("gossip_entity_timers_overdue", {
-  description: "Durable entities whose next timer is over 5 s late"
+  description: "Durable entities whose next timer or task is over 5 s late"
 })
 
 /**

@@ -31,3 +31,7 @@ export const fail = (reason: Reason): Effect.Effect<never, ClusterError.Persiste
  */
 export const reasonIn = (cause: Cause.Cause<unknown>): Reason | undefined =>
   reasonOf(Option.getOrUndefined(Cause.findErrorOption(cause)))
+
+/** Turns an error of the cluster into a defect, so that a timer or a task cannot mistake it for a refusal. */
+export const dieOnClusterError = <A, E>(call: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+  Effect.catchIf(call, (error) => isClusterError(error), Effect.die)

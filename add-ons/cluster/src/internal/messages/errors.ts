@@ -18,7 +18,7 @@ const entity = Schema.String
 export class Unreadable extends printableError(
   Schema.TaggedError<Unreadable>()("Unreadable", {
     entity,
-    part: Schema.Literals(["row", "state", "timer", "event", "reply"]),
+    part: Schema.Literals(["row", "state", "timer", "task", "event", "reply"]),
     problem: Schema.String
   })
 ) {
@@ -38,7 +38,7 @@ export class Unreadable extends printableError(
 export class NewerVersion extends printableError(
   Schema.TaggedError<NewerVersion>()("NewerVersion", {
     entity,
-    part: Schema.Literals(["state", "timer", "event"]),
+    part: Schema.Literals(["state", "timer", "task", "event"]),
     version: Schema.Int,
     /** The highest version that this process knows. */
     known: Schema.Int
@@ -51,7 +51,7 @@ export class NewerVersion extends printableError(
 }
 
 /**
- * The state with its timers, an event or an id is above its limit. The call has changed nothing. Split the entity, or
+ * The state with its timers and tasks, an event or an id is above its limit. The call has changed nothing. Split the entity, or
  * raise `maxSize`.
  *
  * @category errors
@@ -91,7 +91,7 @@ export class KeyReused
 
 const expiries = {
   Forgotten: "the entity no longer has its reply: see callRetention and maxSize",
-  Busy: "it has waited too long for other handlers. Move slow work into timers",
+  Busy: "it has waited too long for other handlers. Move slow work into tasks",
   Fatal:
     "two runners have died or stalled while they ran the call. Check whether its handler kills or blocks the process"
 }
@@ -151,7 +151,7 @@ export class Overloaded extends printableError(Schema.TaggedError<Overloaded>()(
 
 /**
  * Other handlers have occupied the entity for longer than `timeout`. The call has changed nothing. Move slow work into
- * timers.
+ * tasks.
  *
  * @category errors
  * @since 0.1.0
@@ -159,7 +159,7 @@ export class Overloaded extends printableError(Schema.TaggedError<Overloaded>()(
 export class EntityBusy extends printableError(Schema.TaggedError<EntityBusy>()("EntityBusy", { entity })) {
   override get message() {
     return `a call has waited too long for other handlers of ${this.entity}. ` +
-      "Move slow work, and calls to other entities, into timers"
+      "Move slow work, and calls to other entities, into tasks"
   }
 }
 

@@ -2,7 +2,7 @@
  * The internal RPCs that each durable entity has in addition to its own. Stored data is sent as JSON text, and the
  * receiving process decodes it.
  *
- * `Wake` runs timers. The other RPCs serve followers. `../../README.md` defines the terms _follower_ and _cursor_.
+ * `Wake` runs timers and tasks. The other RPCs serve followers. `../../README.md` defines the terms _follower_ and _cursor_.
  * `feed.ts` shows the exchange.
  */
 import * as Entity from "effect/cluster/Entity"
@@ -30,7 +30,7 @@ export const Page = Schema.Struct({
 export type Page = typeof Page.Type
 
 /**
- * Runs the due timers of the entity with this key. The call goes to a helper entity in the same shard, so that it takes
+ * Runs the due work of the entity with this key. The call goes to a helper entity in the same shard, so that it takes
  * no room in the mailbox of the durable entity (see `wakeReceiver.ts`).
  */
 export const Wake = Rpc.make("effect-gossip/Wake", { payload: { key: Schema.String } })

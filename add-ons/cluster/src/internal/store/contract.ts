@@ -83,7 +83,7 @@ export interface Write {
   readonly owner: string
   /** Rises with each change, by any amount. */
   readonly version: number
-  /** The state, the timers, and the bounds of the history, as JSON. */
+  /** The state, the timers, the tasks, and the bounds of the history, as JSON. */
   readonly value: string
   /** The ids and replies of recent calls. */
   readonly calls: string
@@ -94,8 +94,8 @@ export interface Write {
   /** The entity's shard and the number of shards in its group, such as `default:17/300`. */
   readonly shard: string
   /**
-   * The time of the earliest timer, in milliseconds since 1970 by the runner's clock. It is -1 for a timer that is due
-   * at once, and `null` if the entity has no timer.
+   * The time of the earliest timer or task, in milliseconds since 1970 by the runner's clock. It is -1 for a task that is due
+   * at once, and `null` if the entity has neither.
    */
   readonly wake: number | null
   /** New events, with distinct positions above `trim`. Each replaces a stored event with the same position. */
@@ -115,7 +115,7 @@ export interface Write {
 }
 
 /**
- * A row with a timer.
+ * A row with a timer or a task.
  *
  * @category models
  * @since 0.1.0
@@ -127,7 +127,7 @@ export interface Due {
 }
 
 /**
- * Selects one page of rows with timers.
+ * Selects one page of rows with timers or tasks.
  *
  * @category models
  * @since 0.1.0

@@ -6,9 +6,9 @@ import { type Duration, Effect } from "effect"
 import { ShardId, Sharding } from "effect/cluster"
 import { TestClock } from "effect/testing"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
-import * as OverdueTimers from "../../../src/internal/durable/overdueTimers.ts"
-import * as FailingTimers from "../../../src/internal/durable/timers/failingTimers.ts"
 import type { WatchedStore } from "../../../src/internal/durable/watchedStore.ts"
+import * as FailingWork from "../../../src/internal/durable/work/failingWork.ts"
+import * as OverdueWork from "../../../src/internal/durable/work/overdueWork.ts"
 import { CurrentRunner, type LocalRunner } from "../../../src/internal/shards/currentRunner.ts"
 import { boxes, call } from "./scripts.ts"
 
@@ -22,7 +22,7 @@ it.effect("counts the timers that wait behind 1,500 slow ones", () =>
   Effect.gen(function*() {
     const rows = Array.from({ length: 1510 }, (_, index) => ({ key: `Room/${index}`, wake: 0 }))
     const due: WatchedStore["due"] = ({ limit }) => Effect.succeed(rows.slice(0, limit))
-    const overdue = yield* OverdueTimers.make({ due } as WatchedStore, yield* FailingTimers.make(undefined))
+    const overdue = yield* OverdueWork.make({ due } as WatchedStore, yield* FailingWork.make(undefined))
     const count = yield* overdue.add("Room")
     for (const { key, wake } of rows.slice(0, 1500)) {
       yield* Effect.forkChild(

@@ -1,7 +1,7 @@
 import { assert, it } from "@effect/vitest"
 import { Clock, Effect } from "effect"
 import { TestClock } from "effect/testing"
-import * as Crashes from "../../../../src/internal/durable/timers/crashes.ts"
+import * as Crashes from "../../../../src/internal/durable/work/crashes.ts"
 
 it.effect("after two crashes, a timer waits for only one hanging timer of another type", () =>
   Effect.gen(function*() {

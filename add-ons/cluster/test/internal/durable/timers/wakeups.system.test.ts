@@ -5,7 +5,7 @@ import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
 import { EntityStore, makeMemory } from "../../../../src/EntityStore.ts"
-import * as Wakeups from "../../../../src/internal/durable/timers/wakeups.ts"
+import * as Wakeups from "../../../../src/internal/durable/work/wakeups.ts"
 import { inCluster } from "../cluster.ts"
 import { add, boxes, call, type Scripts } from "../scripts.ts"
 

@@ -13,26 +13,26 @@ import { receiverOf, Wake } from "../../messages/protocol.ts"
 import { idOf } from "../../names.ts"
 
 /**
- * When a shard moves, its running timers get this long to finish, and are then interrupted. All entities of the shard
+ * When a shard moves, its running timers and tasks get this long to finish, and are then interrupted. All entities of the shard
  * are delayed by this wait.
  */
-const timerGracePeriod = "2 seconds"
+const gracePeriod = "2 seconds"
 
-/** Runs the due timers of an entity. If this loads the entity, its handlers get the given context. */
-type RunTimers = (key: string, shard: ShardId, context: Context.Context<never>) => Effect.Effect<void, PersistenceError>
+/** Runs the due work of an entity. If this loads the entity, its handlers get the given context. */
+type RunWork = (key: string, shard: ShardId, context: Context.Context<never>) => Effect.Effect<void, PersistenceError>
 
 /**
  * Returns a function that wakes an entity, if this runner has its shard.
  *
  * A wake-up is sent as a call, so that it runs only under the shard's lock, and a move of the shard waits for running
- * timers. The call does not go to the entity itself, but to a **receiver**: an entity of a separate type, of which each
+ * work. The call does not go to the entity itself, but to a **receiver**: an entity of a separate type, of which each
  * shard has one. So a wake-up takes no room in a mailbox of the application, and Effect does not keep the woken entity
  * in memory for `maxIdleTime`.
  */
 export const makeWake = Effect.fnUntraced(function*(
   sharding: Sharding["Service"],
   durable: Entity.Entity<string, Rpc.AnyWithProps>,
-  runTimers: RunTimers
+  runWork: RunWork
 ) {
   const group = RpcGroup.make(Wake).annotateMerge(durable.protocol.annotations)
   const entity = Entity.fromRpcGroup(receiverOf(durable.type), group)
@@ -44,10 +44,10 @@ export const makeWake = Effect.fnUntraced(function*(
     const activation = yield* CurrentActivation
     // Tell the runner that an interrupted wake-up can safely be repeated.
     if (activation !== undefined) activation.isDurable = true
-    const endOfGrace = Effect.andThen(activation?.awaitRetirement ?? Effect.never, Effect.sleep(timerGracePeriod))
+    const endOfGrace = Effect.andThen(activation?.awaitRetirement ?? Effect.never, Effect.sleep(gracePeriod))
     return {
       [Wake._tag]: ({ payload }: Entity.Request<typeof Wake>) =>
-        Effect.raceFirst(runTimers(payload.key, shardId, context), endOfGrace)
+        Effect.raceFirst(runWork(payload.key, shardId, context), endOfGrace)
     }
   })
   // The cast is needed because the handler can also fail with `PersistenceError`. The receiver needs no limits, because

@@ -1,5 +1,6 @@
 /**
- * Finds the timers that may have crashed a process, and isolates them from other timers.
+ * Finds the timers that may have crashed a process, and isolates them from other timers. In this file, "timer"
+ * includes tasks.
  *
  * Suppose that the handler of a timer kills its process. The timer stays due, so it would crash each new owner of its
  * entity. The runners detect this as follows:
@@ -20,7 +21,7 @@ import type { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Semaphore from "effect/Semaphore"
-import type { StoredTimer } from "../state/row.ts"
+import type { StoredWork } from "../state/storedWork.ts"
 
 /** Number of timers with `crashes` = 1 that can run at once, for each entity type. */
 const groupSize = 16
@@ -74,12 +75,12 @@ export const make = (clock: Clock, { hasShards }: { readonly hasShards: boolean 
      * Returns the suspects among the timers of an entity that has just been loaded. These are the timers that were due
      * before this runner got their shard, or before the last call of `onInterrupt`.
      */
-    suspectsOf: (shard: string, timers: ReadonlyArray<StoredTimer>): ReadonlyArray<StoredTimer> => {
+    suspectsOf: (shard: string, timers: ReadonlyArray<StoredWork>): ReadonlyArray<StoredWork> => {
       const now = clock.currentTimeMillisUnsafe()
       const ownedFor = timeAsOnlyOwner(shard)
       return timers.filter(({ at, isOutbox }) => {
         const wasDueBefore = at < now - ownedFor
-        // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future,
+        // A new task is due immediately, and its `at` is the time of its creation. If that time is in the future,
         // a former owner with a clock that is ahead has created the timer. That owner may also have started it.
         const isFromFormerOwner = isOutbox === true && at > now
         return wasDueBefore || isFromFormerOwner

@@ -2,7 +2,7 @@
  * Polls the store for entities whose timers are due soon, and passes them to the schedule in `wakeups.ts`. The entities
  * that do not fit into the first page of a poll are called the **backlog**.
  *
- * A page here is the result of one query. `../README.md` defines the term _wake-up_.
+ * A page here is the result of one query. `../README.md` defines the term _wake-up_. "Timer" includes tasks.
  */
 import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import type { Clock } from "effect/Clock"
@@ -69,7 +69,7 @@ export const make = ({ clock, crashes, runFork, runner, schedule, settings, shar
   const { capacity, horizon, roundTime } = settings
   const now = () => clock.currentTimeMillisUnsafe()
   const warnIfPollFails = makeWarnOnFailure(
-    "could not poll the entity store, so timers can be late. Check the database"
+    "could not poll the entity store, so timers and tasks can be late. Check the database"
   )
   const warnIfCleanupFails = makeWarnOnFailure(
     "could not delete the expired records of the entity store, so its tables grow. Check the database"

@@ -1,8 +1,8 @@
 /**
- * Counts the durable entities whose timers are late. It queries the store, so the count does not depend on the code
+ * Counts the durable entities whose timers or tasks are late. In this file, "timer" includes tasks. It queries the store, so the count does not depend on the code
  * that runs the timers. Through this query, an idle runner also notices that its store is unavailable.
  *
- * An outbox timer (see `README.md`) is due right after its commit. Its row does not say how late it is, so it counts
+ * A new task is due right after its commit. Its row does not say how late it is, so it counts
  * only if two queries in a row find it waiting.
  *
  * A row keeps the due time of a running timer until that timer commits. But a slow timer is not a late one, so such a
@@ -11,13 +11,13 @@
 import { Clock } from "effect/Clock"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
-import { escapeType, typeOf } from "../names.ts"
-import { CurrentRunner, storedShard } from "../shards/currentRunner.ts"
-import { wakeAtOnce } from "../store/wakeTime.ts"
-import { makeWarnOnFailure } from "../warnOnFailure.ts"
-import { dueAt, type StoredTimer } from "./state/row.ts"
-import type { FailingTimers } from "./timers/failingTimers.ts"
-import type { WatchedStore } from "./watchedStore.ts"
+import { escapeType, typeOf } from "../../names.ts"
+import { CurrentRunner, storedShard } from "../../shards/currentRunner.ts"
+import { wakeAtOnce } from "../../store/wakeTime.ts"
+import { makeWarnOnFailure } from "../../warnOnFailure.ts"
+import { dueAt, type StoredWork } from "../state/storedWork.ts"
+import type { WatchedStore } from "../watchedStore.ts"
+import type { FailingWork } from "./failingWork.ts"
 
 /** Milliseconds between two counts. A timer also counts as late once it is overdue by this much. */
 const interval = 5000
@@ -40,12 +40,12 @@ interface TypeCount {
 }
 
 /** Returns the timers of an entity that are not running. */
-export type WaitingTimers = () => ReadonlyArray<StoredTimer>
+export type WaitingWork = () => ReadonlyArray<StoredWork>
 
 interface RunningTimer {
   readonly key: string
   readonly dueTime: number
-  readonly waiting: WaitingTimers
+  readonly waiting: WaitingWork
   /** Whether the timer has started late, and no count has seen this yet. */
   isNewlyLate: boolean
 }
@@ -55,15 +55,17 @@ const timerName = (key: string, dueTime: number) => `${dueTime} ${key}`
 
 const isOutbox = (row: { readonly wake: number }) => row.wake === wakeAtOnce
 
-export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: FailingTimers) {
+export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: FailingWork) {
   const clock = yield* Clock
   const sharding = yield* Sharding
   const node = yield* CurrentRunner
   const types = new Map<string, TypeCount>()
   const runningTimers = new Set<RunningTimer>()
-  const warnOnFailure = makeWarnOnFailure("could not count the late timers in the entity store. Check the database")
+  const warnOnFailure = makeWarnOnFailure(
+    "could not count the late timers and tasks in the entity store. Check the database"
+  )
 
-  /** The keys of the entities in which the previous count has found a waiting outbox timer. */
+  /** The keys of the entities in which the previous count has found a waiting new task. */
   let formerOutboxes = new Set<string>()
 
   const recordLate = (late: ReadonlyArray<{ readonly key: string }>) => {
@@ -122,7 +124,7 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
         lateTypes().map(({ type }) => ({
           nodes: [node.id],
           about: type,
-          message: `Timers of ${type} keep starting more than ${interval / 1000} s late.`,
+          message: `Timers or tasks of ${type} keep starting more than ${interval / 1000} s late.`,
           remedy: "Check the commit time and the load of the runners, and look for slow handlers."
         }))
     )
@@ -137,7 +139,7 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
       return () => entry.count
     }),
     /** Runs an attempt of a timer. However long it runs, the timer counts as late at most once. */
-    track: <A, E, R>(key: string, timer: StoredTimer, attempt: Effect.Effect<A, E, R>, waiting: WaitingTimers) =>
+    track: <A, E, R>(key: string, timer: StoredWork, attempt: Effect.Effect<A, E, R>, waiting: WaitingWork) =>
       Effect.suspend(() => {
         const isNewlyLate = clock.currentTimeMillisUnsafe() - timer.at >= interval
         const entry = { key, dueTime: dueAt(timer), waiting, isNewlyLate }
@@ -147,4 +149,4 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
   }
 })
 
-export type OverdueTimers = Effect.Success<ReturnType<typeof make>>
+export type OverdueWork = Effect.Success<ReturnType<typeof make>>
