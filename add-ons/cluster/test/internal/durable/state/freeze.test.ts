@@ -1,0 +1,94 @@
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Option, Schema } from "effect"
+import { Entity } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import * as DurableEntity from "../../../../src/DurableEntity.ts"
+import * as EntityTest from "../../../../src/EntityTest.ts"
+
+const Tags = Schema.mutable(Schema.Array(Schema.String))
+const Item = Schema.Struct({ tags: Tags })
+
+class Order extends Schema.Class<Order>("Order")({ count: Schema.Int, tags: Tags }) {
+  #label: string | undefined
+  get label(): string {
+    this.#label ??= `${this.count} ${this.tags.join()}`
+    return this.#label
+  }
+}
+
+const Data = Schema.Struct({
+  item: Item,
+  order: Order,
+  prices: Schema.ReadonlyMap(Schema.String, Tags),
+  seen: Schema.ReadonlySet(Schema.String),
+  gift: Schema.Option(Item)
+})
+type Data = typeof Data.Type
+
+const makeData = (tag: string): Data => ({
+  item: { tags: [tag] },
+  order: new Order({ count: 1, tags: [tag] }),
+  prices: new Map([["lamp", [tag]]]),
+  seen: new Set([tag]),
+  gift: Option.some({ tags: [tag] })
+})
+
+const changes: Record<string, (data: Data) => unknown> = {
+  "an array": ({ item }) => item.tags.push("x"),
+  "an object": ({ item }) => Object.assign(item, { tags: [] }),
+  "a field of a class": ({ order }) => Object.assign(order, { count: 2 }),
+  "an array in a class": ({ order }) => order.tags.push("x"),
+  "a map": ({ prices }) => (prices as Map<string, Array<string>>).set("desk", []),
+  "an array in a map": ({ prices }) => prices.get("lamp")!.push("x"),
+  "a set": ({ seen }) => (seen as Set<string>).clear(),
+  "an array in an option": ({ gift }) => Option.getOrThrow(gift).tags.push("x")
+}
+
+const Cart = Entity.make("Cart", [
+  Rpc.make("Set", { payload: { data: Data } }),
+  Rpc.make("Change", { payload: { part: Schema.String } }),
+  Rpc.make("Get", { success: Data })
+])
+
+const withCart = <E>(
+  test: (log: ReadonlyArray<string>) => Effect.Effect<void, E, Layer.Success<ReturnType<typeof EntityTest.layer>>>
+) => {
+  const log: Array<string> = []
+  const carts = DurableEntity.make(Cart, { state: Data, initial: makeData("initial") }).toLayer((state) => ({
+    Set: ({ payload }) => Effect.asVoid(state.update(() => payload.data)),
+    Change: ({ payload }) => Effect.asVoid(Effect.map(state.get, changes[payload.part]!)),
+    Get: () => state.get
+  }))
+  const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+  return Effect.provide(test(log), Layer.provideMerge(EntityTest.layer(carts), logger))
+}
+
+const encode = Schema.encodeSync(Schema.toCodecJson(Data))
+
+describe("the committed state", () => {
+  it.effect.each(Object.keys(changes))(
+    "refuses a change in place of %s, also after a restart",
+    (part) =>
+      withCart(Effect.fnUntraced(function*(log) {
+        const cart = (yield* Cart.client)("ann")
+        yield* cart.Set({ data: makeData("set") })
+        for (const before of [Effect.void, EntityTest.restart]) {
+          yield* before
+          assert.strictEqual((yield* Effect.exit(cart.Change({ part })))._tag, "Failure")
+          assert.deepStrictEqual(encode(yield* cart.Get()), encode(makeData("set")))
+        }
+        assert.lengthOf(log.filter((line) => line.includes("The state is frozen. Change a copy")), 2)
+      }))
+  )
+
+  it.effect("shares nothing with the payload of a local caller, which stays mutable", () =>
+    withCart(Effect.fnUntraced(function*() {
+      const cart = (yield* Cart.client)("ann")
+      const data = makeData("set")
+      yield* cart.Set({ data })
+      for (const change of Object.values(changes)) change(data)
+      const stored = yield* cart.Get()
+      assert.deepStrictEqual(encode(stored), encode(makeData("set")))
+      assert.strictEqual(stored.order.label, "1 set")
+    })))
+})
