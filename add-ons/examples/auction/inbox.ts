@@ -11,7 +11,7 @@ export const FakeMailer = Layer.effect(
   Inbox.useSync((inbox) => ({
     send: Effect.fn(function*({ key, ...mail }) {
       if (!inbox.has(key)) inbox.set(key, mail)
-      yield* Effect.sleep("800 millis")
+      yield* Effect.sleep("3 seconds")
     })
   }))
 )
