@@ -3,6 +3,7 @@ import { Effect, Layer, Logger, Schema } from "effect"
 import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
+import { keep } from "../../../../src/internal/durable/state/unknownFields.ts"
 import { makeStore, start } from "../alone.ts"
 
 const known = { id: Schema.optionalKey(Schema.Int), name: Schema.String }
@@ -62,4 +63,30 @@ describe("an old release that changes a list", () => {
       assert.deepStrictEqual(yield* rollBack(twins, people("ann", "ann", "bob")), { phones: "0,1,none", warnings: 0 })
       assert.deepStrictEqual(yield* rollBack(twins, people("ann")), { phones: "none", warnings: 1 })
     }))
+})
+
+describe("an old release that changes a list of lists", () => {
+  const [ann, bob, cy] = [{ name: "ann" }, { name: "bob" }, { name: "cy" }]
+  const [storedAnn, storedBob] = withPhones([ann, bob])
+
+  it("keeps the fields in an inner list that grows", () => {
+    assert.deepStrictEqual(keep([[storedAnn, storedBob]], [[ann, bob]], [[ann, bob, cy]]), {
+      json: [[storedAnn, storedBob, cy]],
+      hasDroppedFields: false
+    })
+  })
+
+  it("gives no field to a new element of a pair", () => {
+    assert.deepStrictEqual(keep([[storedAnn, storedBob]], [[ann, bob]], [[ann, cy]]), {
+      json: [[storedAnn, cy]],
+      hasDroppedFields: true
+    })
+  })
+
+  it("keeps the fields of a changed value of a map", () => {
+    assert.deepStrictEqual(keep([["key", storedAnn]], [["key", ann]], [["key", { name: "Ann" }]]), {
+      json: [["key", { name: "Ann", phone: "0" }]],
+      hasDroppedFields: false
+    })
+  })
 })
