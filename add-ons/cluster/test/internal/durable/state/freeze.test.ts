@@ -1,9 +1,10 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Option, Schema } from "effect"
+import { Chunk, Effect, HashMap, Layer, Logger, Option, Result, Schema } from "effect"
 import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
 import * as EntityTest from "../../../../src/EntityTest.ts"
+import { frozenCopy } from "../../../../src/internal/durable/state/freeze.ts"
 
 const Tags = Schema.mutable(Schema.Array(Schema.String))
 const Item = Schema.Struct({ tags: Tags })
@@ -21,7 +22,10 @@ const Data = Schema.Struct({
   order: Order,
   prices: Schema.ReadonlyMap(Schema.String, Tags),
   seen: Schema.ReadonlySet(Schema.String),
-  gift: Schema.Option(Item)
+  gift: Schema.Option(Item),
+  stock: Schema.HashMap(Schema.String, Tags),
+  queue: Schema.Chunk(Tags),
+  check: Schema.Result(Tags, Tags)
 })
 type Data = typeof Data.Type
 
@@ -30,7 +34,10 @@ const makeData = (tag: string): Data => ({
   order: new Order({ count: 1, tags: [tag] }),
   prices: new Map([["lamp", [tag]]]),
   seen: new Set([tag]),
-  gift: Option.some({ tags: [tag] })
+  gift: Option.some({ tags: [tag] }),
+  stock: HashMap.make(["lamp", [tag]]),
+  queue: Chunk.of([tag]),
+  check: Result.succeed([tag])
 })
 
 const changes: Record<string, (data: Data) => unknown> = {
@@ -41,7 +48,10 @@ const changes: Record<string, (data: Data) => unknown> = {
   "a map": ({ prices }) => (prices as Map<string, Array<string>>).set("desk", []),
   "an array in a map": ({ prices }) => prices.get("lamp")!.push("x"),
   "a set": ({ seen }) => (seen as Set<string>).clear(),
-  "an array in an option": ({ gift }) => Option.getOrThrow(gift).tags.push("x")
+  "an array in an option": ({ gift }) => Option.getOrThrow(gift).tags.push("x"),
+  "an array in a HashMap": ({ stock }) => HashMap.getUnsafe(stock, "lamp").push("x"),
+  "an array in a Chunk": ({ queue }) => Chunk.getUnsafe(queue, 0).push("x"),
+  "an array in a Result": ({ check }) => Result.getOrThrow(check).push("x")
 }
 
 const Cart = Entity.make("Cart", [
@@ -80,6 +90,14 @@ describe("the committed state", () => {
         assert.lengthOf(log.filter((line) => line.includes("The state is frozen. Change a copy")), 2)
       }))
   )
+
+  it("is frozen in an object without a prototype, such as the result of Object.groupBy", () => {
+    const groups: Record<string, Array<string>> = Object.assign(Object.create(null), { lamp: ["ann"] })
+    const copy = frozenCopy(groups)
+    assert.throws(() => copy["lamp"]!.push("bob"), TypeError)
+    assert.isNull(Object.getPrototypeOf(copy))
+    assert.isNotFrozen(groups["lamp"])
+  })
 
   it.effect("shares nothing with the payload of a local caller, which stays mutable", () =>
     withCart(Effect.fnUntraced(function*() {
