@@ -14,21 +14,37 @@ import { runCluster } from "../../support/runCluster.ts"
 
 const Job = Schema.Literals(["secret-quick", "secret-slow", "secret-failing"])
 
-const Room = Entity.make("Room", [Rpc.make("Say"), Rpc.make("Plan", { payload: { job: Job, after: Schema.Int } })])
+const Room = Entity.make("Room", [
+  Rpc.make("Say"),
+  Rpc.make("Plan", { payload: { job: Job, after: Schema.Int } }),
+  Rpc.make("Start", { payload: { job: Job } })
+])
 
-const Rooms = DurableEntity.make(Room, { state: Schema.String, initial: "", timer: Job }).toLayer((state) => ({
-  Say: () => Effect.asVoid(state.update(() => "secret-state")),
-  Plan: ({ payload }) => state.setTimer(payload.job, { after: payload.after, name: "secret-name" }),
-  onTimer: ({ payload }) =>
-    payload === "secret-failing"
-      ? Effect.fail("secret-error")
-      : Effect.sleep(payload === "secret-slow" ? "1 minute" : 0)
-}), { maxIdleTime: "1 minute" })
+const runJob = ({ payload }: { readonly payload: typeof Job.Type }) =>
+  payload === "secret-failing" ? Effect.fail("secret-error") : Effect.sleep(payload === "secret-slow" ? "1 minute" : 0)
+
+const jobs = { payload: Job, timeout: "5 minutes" } as const
+
+const Rooms = DurableEntity.make(Room, { state: Schema.String, initial: "", timer: jobs, task: jobs }).toLayer(
+  (state) => ({
+    Say: () => Effect.asVoid(state.update(() => "secret-state")),
+    Plan: ({ payload }) => state.setTimer(payload.job, { after: payload.after, name: "secret-name" }),
+    Start: ({ payload }) => state.setTask("secret-name", payload.job),
+    onTimer: runJob
+  }),
+  { onTask: runJob, maxIdleTime: "1 minute" }
+)
 
 const key = "Room/secret-id"
 const room = Effect.map(Room.client, (room) => room("secret-id"))
 const say = Effect.flatMap(room, (room) => room.Say())
 const plan = (job: typeof Job.Type, after = 0) => Effect.flatMap(room, (room) => room.Plan({ job, after }))
+const startTask = (job: typeof Job.Type) => Effect.flatMap(room, (room) => room.Start({ job }))
+
+const kinds = [
+  { kind: "timer", start: plan, problem: "TimersFail" },
+  { kind: "task", start: startTask, problem: "TasksFail" }
+] as const
 
 /** Claims the row of the room, as another runner would. */
 const claim = EntityStore.use((store) => store.claim([{ key, type: "Room", keepFor: 60_000 }], "other"))
@@ -159,23 +175,38 @@ test(
   })
 )
 
-test(
-  "a timer that keeps failing is a problem, but is not overdue",
-  Effect.fnUntraced(function*(sim) {
-    yield* sim.on("n0", plan("secret-failing"))
-    yield* sim.advance("20 seconds")
-    assert.deepInclude(yield* statusOf(sim), { problems: ["TimersFail"], overdueTimers: 0 })
-  })
-)
+for (const { kind, problem, start } of kinds) {
+  test(
+    `a ${kind} that keeps failing is a problem, but is not overdue`,
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.on("n0", start("secret-failing"))
+      yield* sim.advance("20 seconds")
+      assert.deepInclude(yield* statusOf(sim), { problems: [problem], overdueTimers: 0 })
+    })
+  )
 
-test(
-  "a slow timer that has started in time is not overdue",
-  Effect.fnUntraced(function*(sim) {
-    yield* sim.on("n0", plan("secret-slow"))
-    yield* sim.advance("25 seconds")
-    assert.deepInclude(yield* statusOf(sim), { problems: [], overdueTimers: 0 })
-  })
-)
+  test(
+    `a slow ${kind} that has started in time is not overdue`,
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.on("n0", start("secret-slow"))
+      yield* sim.advance("25 seconds")
+      assert.deepInclude(yield* statusOf(sim), { problems: [], overdueTimers: 0 })
+    })
+  )
+
+  test(
+    `each attempt of a ${kind} has a span with its failures`,
+    Effect.fnUntraced(function*(sim, spans) {
+      yield* sim.on("n0", start("secret-failing"))
+      yield* sim.advance("2 seconds")
+      const attempts = spans.filter(({ name }) => name === "DurableEntity.timer" || name === "DurableEntity.task")
+      assert.deepStrictEqual(
+        attempts.map(({ attributes, name }) => [name, attributes.get("entity.id"), attributes.get(`${kind}.failures`)]),
+        [0, 1].map((failures) => [`DurableEntity.${kind}`, "secret-id", failures])
+      )
+    })
+  )
+}
 
 test(
   "a timer that does not start is overdue, and then a problem",
@@ -193,7 +224,11 @@ it("a fiber that the build of the handlers forks does not stay in the trace of t
   const traces: Array<string> = []
   const poll = Effect.useSpan("poll", ({ traceId }) => Effect.sync(() => traces.push(traceId)))
   const layer = DurableEntity.make(Room, { state: Schema.String, initial: "" }).toLayer(() =>
-    Effect.as(Effect.forkScoped(Effect.andThen(poll, poll)), { Say: () => Effect.void, Plan: () => Effect.void })
+    Effect.as(Effect.forkScoped(Effect.andThen(poll, poll)), {
+      Say: () => Effect.void,
+      Plan: () => Effect.void,
+      Start: () => Effect.void
+    })
   )
   const exit = runCluster(
     { nodes: 1, seed: 1, layer, shardingConfig: { shardsPerGroup: 1 } },

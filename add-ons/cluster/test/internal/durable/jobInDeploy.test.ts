@@ -9,8 +9,8 @@ import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 
 const Account = Entity.make("Account", [Rpc.make("Bill")])
-const AccountsLive = DurableEntity.make(Account, { state: Schema.Null, initial: null, timer: Schema.Null })
-  .toLayer((state) => ({ Bill: () => state.setTimer(null), onTimer: () => Effect.sleep("500 millis") }))
+const AccountsLive = DurableEntity.make(Account, { state: Schema.Null, initial: null, task: { payload: Schema.Null } })
+  .toLayer((state) => ({ Bill: () => state.addTask(null) }), { onTask: () => Effect.sleep("500 millis") })
 
 const billed = new Set<number>()
 let holder = ""

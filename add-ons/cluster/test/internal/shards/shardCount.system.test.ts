@@ -14,7 +14,12 @@ import * as SimulatedStore from "../../../src/internal/store/simulatedStore.ts"
 import * as SimulatedDatabase from "./database/simulatedDatabase.ts"
 
 const Trial = Entity.make("Trial", [Rpc.make("Start"), Rpc.make("Get", { success: Schema.Int })])
-const Trials = DurableEntity.make(Trial, { state: Schema.Int, initial: 0, timer: Schema.Null, timeout: "3 seconds" })
+const Trials = DurableEntity.make(Trial, {
+  state: Schema.Int,
+  initial: 0,
+  timer: { payload: Schema.Null },
+  timeout: "3 seconds"
+})
 
 const Slow = Entity.make("Slow", [Rpc.make("Work")])
 

@@ -9,7 +9,7 @@ import { EntityStore, EntityStoreError, type Write } from "../../../../src/Entit
 import * as EntityTest from "../../../../src/EntityTest.ts"
 import { put, writeOf } from "../../../support/entityStoreSuite.ts"
 import { advance, settle } from "../alone.ts"
-import { add, boxes, call, declare, type Scripts } from "../scripts.ts"
+import { add, boxes, call, declare, type Options, type Scripts } from "../scripts.ts"
 
 const Boxes = declare()
 
@@ -28,17 +28,20 @@ const test = (
     const scripts: Scripts = {
       set: (state, text) => state.update(() => [text]),
       later: (state, script) => state.setTimer(script, { after: "1 second" }),
-      now: (state, script) => state.setTimer(script),
-      before: (state, script) => Effect.andThen(state.setTimer(script), state.delete),
-      after: (state, script) => Effect.andThen(state.delete, state.setTimer(script)),
+      now: (state, script) => state.addTask(script),
+      named: (state, script) => state.setTask("named", script),
+      before: (state, script) => Effect.andThen(state.addTask(script), state.delete),
+      after: (state, script) => Effect.andThen(state.delete, state.addTask(script)),
       timed: (state, script) => Effect.andThen(state.setTimer(script, { after: "1 second" }), state.delete),
-      mail: (state) => Effect.delay(Effect.map(state.get, (list) => mails.push(`mail ${list.join()}`)), "5 seconds"),
-      revive: (state) => Effect.delay(add(state, "revived"), "5 seconds"),
       replace: (state, text) => Effect.andThen(state.delete, add(state, text)),
       close: (state, count) =>
         Effect.andThen(Effect.replicateEffect(state.emit("closing"), Number(count)), state.delete)
     }
-    return Effect.provide(Effect.gen(() => body(mails)), EntityTest.layer(boxes(scripts)))
+    const work: Options["work"] = {
+      mail: ({ entityId }) => Effect.delay(Effect.sync(() => mails.push(entityId)), "5 seconds"),
+      revive: ({ finish }) => Effect.delay(finish((state) => add(state, "revived")), "5 seconds")
+    }
+    return Effect.provide(Effect.gen(() => body(mails)), EntityTest.layer(boxes(scripts, { work })))
   })
 
 const collect = Effect.fnUntraced(function*<A, E, R>(stream: Stream.Stream<A, E, R>) {
@@ -151,7 +154,7 @@ describe("list", () => {
     }
   })
 
-  test("fills a page past deleted entities that still have timers", function*() {
+  test("fills a page past deleted entities that still have tasks", function*() {
     for (const id of "abcdefg") yield* call(id, "adg".includes(id) ? "add" : "before", "mail")
     const { entities, next } = yield* Boxes.list({ limit: 2 })
     assert.deepStrictEqual(entities.map(({ id }) => id), ["a", "d"])
@@ -184,7 +187,7 @@ describe("list", () => {
 describe("delete", () => {
   for (const order of ["before", "after"]) {
     test(
-      `keeps a timer without a time that its handler sets ${order} it, and the entity stays deleted`,
+      `keeps a task that its handler sets ${order} it, and the entity stays deleted`,
       function*(mails) {
         yield* call("a", "add", "x")
         const updates = yield* collect(Boxes.follow("a"))
@@ -194,7 +197,7 @@ describe("delete", () => {
         yield* EntityTest.restart
         assert.isEmpty(yield* ids())
         yield* Effect.replicateEffect(advance(5), 4)
-        assert.deepStrictEqual(mails, ["mail ", "mail "])
+        assert.sameMembers(mails, ["a", "new"])
         assert.isTrue((yield* (yield* EntityStore).inspect("Box/a"))?.isEmpty)
         assert.deepStrictEqual(updates.map(({ _tag }) => _tag), ["State", "Deleted"])
         const late = yield* collect(Boxes.follow("a", { after: updates[0]?.cursor }))
@@ -203,15 +206,16 @@ describe("delete", () => {
     )
   }
 
-  test("removes timers with a time, and the timers of other handlers", function*() {
+  test("removes timers, and skips the `finish` of the tasks of other handlers", function*() {
     yield* call("a", "now", "revive")
+    yield* call("a", "named", "revive")
     yield* call("a", "timed", "revive")
     yield* advance(1)
     yield* advance(10)
     assert.isEmpty(yield* call("a", "get"))
   })
 
-  test("ends when its timer changes the entity", function*() {
+  test("ends when its task changes the entity", function*() {
     yield* call("a", "add", "x")
     yield* call("a", "before", "revive")
     yield* advance(5)

@@ -5,12 +5,12 @@ import { assert } from "@effect/vitest"
 import { type Duration, Effect } from "effect"
 import { ShardId, Sharding } from "effect/cluster"
 import { TestClock } from "effect/testing"
-import * as ClusterTest from "../../../src/ClusterTest.ts"
-import type { WatchedStore } from "../../../src/internal/durable/watchedStore.ts"
-import * as FailingWork from "../../../src/internal/durable/work/failingWork.ts"
-import * as OverdueWork from "../../../src/internal/durable/work/overdueWork.ts"
-import { CurrentRunner, type LocalRunner } from "../../../src/internal/shards/currentRunner.ts"
-import { boxes, call } from "./scripts.ts"
+import * as ClusterTest from "../../../../src/ClusterTest.ts"
+import type { WatchedStore } from "../../../../src/internal/durable/watchedStore.ts"
+import * as FailingWork from "../../../../src/internal/durable/work/failingWork.ts"
+import * as OverdueWork from "../../../../src/internal/durable/work/overdueWork.ts"
+import { CurrentRunner, type LocalRunner } from "../../../../src/internal/shards/currentRunner.ts"
+import { boxes, call, type Kind, kinds, startWork } from "../scripts.ts"
 
 const node = {
   hostableShards: [ShardId.make("default", 1)],
@@ -38,22 +38,22 @@ it.effect("counts the timers that wait behind 1,500 slow ones", () =>
     assert.strictEqual(count(), 10)
   }).pipe(Effect.provideService(CurrentRunner, node), Effect.provideService(Sharding.Sharding, sharding)))
 
-/** The call `start` sets `count` timers, each of which runs for `duration`. */
-const slowTimers = (count: number, duration: Duration.Input, options?: { readonly after: number }) => {
-  const entities = boxes({
-    start: (state) => Effect.replicateEffect(state.setTimer("work", options), count),
-    work: () => Effect.sleep(duration)
-  })
+/** The call `start` starts `count` timers or tasks, each of which runs for `duration`. */
+const slowWork = (kind: Kind, count: number, duration: Duration.Input) => {
+  const entities = boxes(
+    { start: (state) => Effect.replicateEffect(startWork(kind, state, "slow"), count) },
+    { work: { slow: () => Effect.sleep(duration) }, workTimeout: "5 minutes" }
+  )
   return ClusterTest.layer(entities, { shardingConfig: { shardsPerGroup: 2 } })
 }
 
 const problemsOf = <R>(sim: Simulation.Simulation<R>) =>
   Effect.map(sim.on("n0", Status.use(({ get }) => get)), ({ problems }) => problems.map(({ kind }) => kind))
 
-for (const [kind, options] of [["without a time", undefined], ["with a time", { after: 1000 }]] as const) {
+for (const kind of kinds) {
   it.simulation(
-    `one slow timer ${kind} that runs again after a restart is no problem`,
-    { nodes: 1, layer: slowTimers(1, "90 seconds", options) },
+    `one slow ${kind} that runs again after a restart is no problem`,
+    { nodes: 1, layer: slowWork(kind, 1, "90 seconds") },
     Effect.fnUntraced(function*(sim) {
       yield* sim.on("n0", call("a", "start"))
       yield* sim.advance("10 seconds")
@@ -66,8 +66,8 @@ for (const [kind, options] of [["without a time", undefined], ["with a time", { 
 
   for (const duration of ["4300 millis", "90 seconds"] as const) {
     it.simulation(
-      `a backlog of timers ${kind} is a problem, if each runs for ${duration}`,
-      { nodes: 1, layer: slowTimers(640, duration, options) },
+      `a backlog of ${kind}s is a problem, if each runs for ${duration}`,
+      { nodes: 1, layer: slowWork(kind, 640, duration) },
       Effect.fnUntraced(function*(sim) {
         yield* sim.on("n0", call("a", "start"))
         yield* sim.advance("30 seconds")

@@ -7,16 +7,16 @@ import * as DurableEntity from "../../../../src/DurableEntity.ts"
 import { EntityStore, makeMemory } from "../../../../src/EntityStore.ts"
 import * as Wakeups from "../../../../src/internal/durable/work/wakeups.ts"
 import { inCluster } from "../cluster.ts"
-import { add, boxes, call, type Scripts } from "../scripts.ts"
+import { add, boxes, call, kinds, type Scripts, startWork } from "../scripts.ts"
 
 const hour = 3_600_000
 
 describe("a wrong clock", () => {
   const scripts: Scripts = {
-    now: (state, script) => state.setTimer(script),
+    timer: (state, name) => startWork("timer", state, name),
+    task: (state, name) => startWork("task", state, name),
     soon: (state, script) => state.setTimer(script, { after: "2 seconds" }),
-    fire: (state) => add(state, "fired"),
-    slow: (state) => Effect.delay(add(state, "fired"), "1 second")
+    fire: (state) => add(state, "fired")
   }
 
   it("stops no timer after its correction", () =>
@@ -34,25 +34,27 @@ describe("a wrong clock", () => {
       { nodes: 1 }
     ))
 
-  it("of a former owner does not delay an outbox timer", () =>
+  it("of a former owner does not delay a task", () =>
     inCluster(
-      boxes(scripts),
+      boxes(scripts, {
+        work: { slow: ({ finish }) => Effect.delay(finish((state) => add(state, "fired")), "1 second") }
+      }),
       Effect.fnUntraced(function*({ owner, run, sim }) {
         yield* sim.inject(Fault.clockJump(owner, hour))
-        yield* run("now", "slow")
+        yield* run("task", "slow")
         yield* sim.kill(owner)
         yield* sim.advance("10 seconds")
         assert.strictEqual(yield* run("get"), "fired")
       })
     ))
 
-  it("does not extend the pause after a failure", () => {
+  it.each(kinds)("does not extend the pause after a failure of a %s", (kind) => {
     let attempts = 0
     inCluster(
       boxes({ ...scripts, flaky: (state) => ++attempts < 4 ? Effect.fail("error") : add(state, "fired") }),
       Effect.fnUntraced(function*({ owner, run, sim }) {
         yield* sim.inject(Fault.clockJump(owner, hour))
-        yield* run("now", "flaky")
+        yield* run(kind, "flaky")
         yield* sim.advance("6 seconds")
         assert.strictEqual(attempts, 3)
         yield* sim.inject(Fault.clockJump(owner, -hour))
@@ -64,13 +66,15 @@ describe("a wrong clock", () => {
   })
 })
 
-describe("timers that hang", () => {
+describe("timers and tasks that hang", () => {
   const Mail = Entity.make("Mail", [Rpc.make("Send")])
-  const mails = (onStart: () => void) =>
-    DurableEntity.make(Mail, { state: Schema.Null, initial: null, timer: Schema.Null }).toLayer((state) => ({
-      Send: () => state.setTimer(null),
-      onTimer: () => Effect.andThen(Effect.sync(onStart), Effect.never)
-    }), { mailboxCapacity: 2 })
+  /** `Send` adds a task. A stored timer hangs in the same way. */
+  const mails = (onStart: () => void) => {
+    const hang = () => Effect.andThen(Effect.sync(onStart), Effect.never)
+    const work = { payload: Schema.Null, timeout: "5 minutes" } as const
+    return DurableEntity.make(Mail, { state: Schema.Null, initial: null, timer: work, task: work })
+      .toLayer((state) => ({ Send: () => state.addTask(null), onTimer: hang }), { onTask: hang, mailboxCapacity: 2 })
+  }
   const oneShard = { nodes: 1, shardingConfig: { shardsPerGroup: 1 } }
 
   it("take no place in a mailbox", () => {
@@ -91,8 +95,8 @@ describe("timers that hang", () => {
 
   it("in the build of their handlers give up their place, and run again", () => {
     let [builds, fired] = [0, 0]
-    const limits = { timeout: "1 second", timerTimeout: "1 second" } as const
-    const layer = DurableEntity.make(Mail, { state: Schema.Null, initial: null, timer: Schema.Null, ...limits })
+    const timer = { payload: Schema.Null, timeout: "1 second" } as const
+    const layer = DurableEntity.make(Mail, { state: Schema.Null, initial: null, timer, timeout: "1 second" })
       .toLayer(
         (state) =>
           Effect.as(++builds === 2 ? Effect.never : Effect.void, {
@@ -111,9 +115,9 @@ describe("timers that hang", () => {
     )
   })
 
-  it("delay no timer of another type, even if they fill the schedule", () => {
+  it.each(kinds)("delay no timer of another type, even if they fill the schedule: %ss", (kind) => {
     let started = 0
-    const timers = [{ id: "t", at: 0, failures: 0, payload: { version: 1, data: null } }]
+    const timers = [{ id: "t", at: 0, failures: 0, isTask: kind === "task", payload: { version: 1, data: null } }]
     const value = JSON.stringify({ state: null, timers, history: { epoch: "", last: 0, trimmed: 0, deleted: 0 } })
     const row = { owner: "test", version: 1, value, calls: "[]", isEmpty: false, expires: 2 ** 50, shard: "default:1" }
     const keys = Array.from({ length: 13_500 }, (_, index) => `Mail/${index}`)
