@@ -298,7 +298,7 @@ it.effect("a handler cannot change the initial state", () => {
   return Effect.gen(function*() {
     const cart = yield* Cart.client
     assert.include(String(yield* Effect.exit(cart("a").Push())), "not extensible")
-    assert.deepStrictEqual([yield* cart("a").Set(), yield* cart("b").Set()], [1, 1])
+    assert.include(String(yield* Effect.exit(cart("a").Set())), "read only")
     assert.deepStrictEqual(initial, { items: [], counts: new Map() })
     assert.isFalse(Object.isFrozen(initial))
   }).pipe(Effect.provide(Layer.orDie(EntityTest.layer(layer))))

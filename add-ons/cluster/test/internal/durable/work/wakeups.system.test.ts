@@ -95,14 +95,22 @@ describe("timers and tasks that hang", () => {
 
   it("in the build of their handlers give up their place, and run again", () => {
     let [builds, fired] = [0, 0]
-    const timer = { payload: Schema.Null, timeout: "1 second" } as const
-    const layer = DurableEntity.make(Mail, { state: Schema.Null, initial: null, timer, timeout: "1 second" })
+    // the limit of a load is `timeout` plus the timeout of a task
+    const work = { payload: Schema.Null, timeout: "1 second" } as const
+    const layer = DurableEntity.make(Mail, {
+      state: Schema.Null,
+      initial: null,
+      timer: work,
+      task: work,
+      timeout: "1 second"
+    })
       .toLayer(
         (state) =>
           Effect.as(++builds === 2 ? Effect.never : Effect.void, {
             Send: () => state.setTimer(null, { after: "12 seconds" }),
             onTimer: () => Effect.sync(() => void fired++)
-          })
+          }),
+        { onTask: () => Effect.void }
       )
     inCluster(
       Layer.merge(boxes(), layer),
