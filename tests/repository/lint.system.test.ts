@@ -223,7 +223,7 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...forbidden(
     "imports(folders)",
     ["add-ons/cluster/src/internal/shards/a.ts"],
-    ["../runner/b.ts", "../durable/timers/b.ts", "../../ClusterStatus.ts", "../unknown/b.ts"].map(typeImport)
+    ["../runner/b.ts", "../durable/work/b.ts", "../../ClusterStatus.ts", "../unknown/b.ts"].map(typeImport)
   ),
 
   // cycles

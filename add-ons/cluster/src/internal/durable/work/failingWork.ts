@@ -32,9 +32,9 @@ export interface Failure {
   readonly nextAttempt: number
 }
 
-const words: Readonly<Record<Kind, { readonly noun: string; readonly problem: string }>> = {
-  timer: { noun: "Timers", problem: "TimersFail" },
-  task: { noun: "Tasks", problem: "TasksFail" }
+const words: Readonly<Record<Kind, { readonly noun: string; readonly kind: string }>> = {
+  timer: { noun: "Timers", kind: "TimersFail" },
+  task: { noun: "Tasks", kind: "TasksFail" }
 }
 
 export const make = Effect.fnUntraced(function*(node: { id: string; status: Status["Service"] } | undefined) {
@@ -48,7 +48,7 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
   }
 
   if (node !== undefined) {
-    for (const [kind, { noun, problem }] of Object.entries(words)) {
+    for (const [kind, { kind: problem, noun }] of Object.entries(words)) {
       yield* node.status.addProblems({ kind: problem, severity: "Warning" }, () => {
         prune()
         const failing = [...entries.values()].filter((entry) =>
