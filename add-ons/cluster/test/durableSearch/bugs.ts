@@ -7,6 +7,7 @@ import * as Plant from "../../../../packages/core/test/planted/plant.ts"
 import { EntityStore, type Write } from "../../src/EntityStore.ts"
 import { RecentCalls } from "../../src/internal/durable/calls/recentCalls.ts"
 import { Mutex } from "../../src/internal/durable/mutex.ts"
+import { WorkDraft } from "../../src/internal/durable/state/workDraft.ts"
 import type { Troubles } from "./troubles.ts"
 import { Alarm } from "./workers.ts"
 
@@ -58,22 +59,49 @@ const withSharedMutex = Plant.method(Mutex.prototype, "join", (join) => {
   return () => join.call(shared)
 })
 
+/** Only calls limit their wait for the mutex. All other handlers get a second mutex, so they exclude only each other. */
+const withCallsDuringTimers = Plant.method(Mutex.prototype, "run", (run) => {
+  const seconds = new WeakMap<Mutex, Mutex>()
+  return function(this: Mutex, effect, limit) {
+    const second = seconds.get(this) ?? new Mutex()
+    seconds.set(this, second)
+    return run.bind(limit === undefined ? second : this)(effect, limit)
+  }
+})
+
+const withoutTasksAfterDeletion = Plant.method(
+  WorkDraft.prototype,
+  "delete",
+  (remove) =>
+    function(this: WorkDraft, wasDeleted) {
+      remove.call(this, wasDeleted)
+      this.list = this.list.filter(({ skipsFinish }) => !skipsFinish)
+    }
+)
+
 export const bugs: Record<string, Bug> = {
-  "a former owner can still write": { store: withoutFence, seed: 16, problem: /^(lost|refused)/ },
-  "a reply does not wait for its commit": { store: withoutGate, seed: 3, problem: /^(lost|refused)/ },
+  "a former owner can still write": { store: withoutFence, seed: 4, problem: /^(lost|refused)/ },
+  "a reply does not wait for its commit": { store: withoutGate, seed: 4, problem: /^(lost|refused)/ },
   "an entity does not recognize a repeated call": {
     plant: Plant.method(RecentCalls.prototype, "find", () => () => ({ _tag: "New" })),
-    seed: 6,
+    seed: 2,
     problem: /^(repeated|refused)/
   },
   "a timer that kills its process is not counted": {
     store: withoutMarks,
-    troubles: { killingTimer: Alarm },
-    problem: /^not isolated: a timer has killed/
+    troubles: { kind: "timer", killingWork: Alarm },
+    problem: /^not isolated: a timer or a task has killed/
   },
+  "a task that kills its process is not counted": {
+    store: withoutMarks,
+    troubles: { kind: "task", killingWork: Alarm },
+    problem: /^not isolated: a timer or a task has killed/
+  },
+  "a call can run during a timer": { plant: withCallsDuringTimers, seed: 1, problem: /^lost: c\d+ was acknowledged/ },
+  "a deletion removes a task": { plant: withoutTasksAfterDeletion, problem: /^lost task: the call/ },
   "a hanging call blocks other entities": {
     plant: withSharedMutex,
     troubles: { hanging: 1 },
-    problem: /^not isolated: (call|timer) \d+ of/
+    problem: /^not isolated: (call|timer|task) \d+ of/
   }
 }

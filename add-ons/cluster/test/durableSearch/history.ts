@@ -1,6 +1,6 @@
 /** Compares the results of callers and followers with the changes that the ledgers have stored in the end. */
 import type { Update } from "../../src/DurableEntity.ts"
-import { lastOf, type Timer } from "./ledger.ts"
+import { lastOf, type Work } from "./ledger.ts"
 
 /** Stands for a deletion in a history. */
 export const deleted = ""
@@ -52,14 +52,30 @@ export function* staleAnswers(history: History, answers: ReadonlyArray<Answer>, 
   }
 }
 
-export function* wrongTimers(history: History, timers: ReadonlyArray<Timer>, historyOf: (ledger: string) => History) {
-  for (const { id, to } of timers) {
-    const [set, fired] = [history.indexOf(id), history.indexOf(`${id}/fired`)]
-    const isSent = to !== undefined && historyOf(to).includes(`${id}/sent`)
-    if (fired < 0 && set > history.lastIndexOf(deleted)) yield `lost timer: ${id} has not fired`
-    else if (set < 0 && (fired >= 0 || isSent)) yield `early timer: ${id} has run, but was never stored`
-    else if (fired >= 0 && history.slice(set, fired).includes(deleted)) yield `deleted timer: ${id} has fired`
-    else if (fired >= 0 && to !== undefined && !isSent) yield `lost: the call of the timer ${id} is not stored`
+/** Checks that the entry `result` follows the position `start`, unless an entry in `removals` comes first. */
+function* wrongResult(history: History, kind: string, start: number, result: string, removals: ReadonlyArray<string>) {
+  const end = history.indexOf(result)
+  const isRemoved = history.slice(start + 1, end < 0 ? undefined : end).some((entry) => removals.includes(entry))
+  if (end >= 0 && (start < 0 || end < start)) yield `early ${kind}: ${result} is stored, but its ${kind} was not`
+  else if (end >= 0 && isRemoved) yield `removed ${kind}: ${result} is stored`
+  else if (end < 0 && start >= 0 && !isRemoved) yield `lost ${kind}: ${result} is not stored`
+}
+
+/** Checks the timers and tasks that the calls to one ledger have asked for. */
+export function* wrongWork(history: History, all: ReadonlyArray<Work>, historyOf: (ledger: string) => History) {
+  for (const { after, id, name, to } of all) {
+    const namesakes = name === undefined ? [] : all.filter((other) => other.name === name).map((other) => other.id)
+    const removals = [deleted, ...namesakes]
+    const hasTimer = after !== undefined
+    if (hasTimer) yield* wrongResult(history, "timer", history.indexOf(id), `${id}/fired`, removals)
+
+    const start = history.indexOf(hasTimer ? `${id}/fired` : id)
+    yield* wrongResult(history, "task", start, `${id}/finished`, hasTimer ? [deleted] : removals)
+    // nothing removes a task without a name, although a deletion skips its `finish`
+    const mustSend = hasTimer || name === undefined ? start >= 0 : history.includes(`${id}/finished`)
+    const hasSent = historyOf(to).includes(`${id}/sent`)
+    if (mustSend && !hasSent) yield `lost task: the call of ${id} is not stored`
+    else if (hasSent && start < 0) yield `early task: ${id} has made its call, but was never stored`
   }
 }
 

@@ -1,5 +1,6 @@
 /**
- * The invariant of isolation: entities that are not involved in a trouble answer their calls, and fire their timers.
+ * The invariant of isolation: entities that are not involved in a trouble answer their calls, and run their timers
+ * and tasks.
  *
  * A fault or a kill excuses a delay while it lasts, and for the time of a failover. A runner gets the same time to
  * find a locked row. A hanging handler excuses nothing. `troubles.ts` limits the number of kills, because endless
@@ -15,7 +16,7 @@ import { Alarm, Mailer, Reports, type Worker } from "./workers.ts"
 // times are in milliseconds
 /** Covers the end of a lease, and the next poll for timers. */
 const failover = 6000
-/** The delay of a call or a timer that needs no excuse. */
+/** The delay of a call, a timer or a task that needs no excuse. */
 const toleratedDelay = 1000
 const probeInterval = 500
 /** The probes go on for this time after the last failover. */
@@ -37,15 +38,15 @@ export interface Totals {
 export const check = Effect.fnUntraced(function*(sim: Troubles.Sim, troubles: Troubles.Troubles, totals: Totals) {
   const reports = yield* Effect.eventually(Troubles.onAnyNode(sim, Reports))
   const calmFor = () => Math.min(sim.quietFor(), sim.now() - Math.max(0, ...reports.locks.values())) - failover
-  /** The open calls and timers, by their descriptions. */
+  /** The open calls, timers and tasks, by their descriptions. */
   const open = new Map<string, { readonly due: number; readonly isOver: () => boolean }>()
   const failures: Array<string> = []
   const kills: Array<Troubles.Kill> = []
 
   const probe = Effect.fnUntraced(function*(worker: Worker, id: string, number: number) {
     const call = `call ${number} of ${worker.type}/${id}`
-    const timer = `timer ${number} of ${worker.type}/${id}`
     const after = yield* Troubles.pick([undefined, 700, 2000])
+    const work = `${after === undefined ? "task" : "timer"} ${number} of ${worker.type}/${id}`
     // the true time, because a timer keeps the error of the clock that has computed its time
     const at = after && Math.ceil(yield* Clock.currentTimeMillis) + after
     const start = sim.now()
@@ -57,15 +58,15 @@ export const check = Effect.fnUntraced(function*(sim: Troubles.Sim, troubles: Tr
     open.set(call, { due: start, isOver: isCallerGone })
     const plan = Effect.flatMap(
       Troubles.clientOf(worker, id),
-      (client) => client.Plan({ task: { id: timer, does: "nothing" }, at })
+      (client) => client.Plan({ job: { id: work, does: "nothing" }, at })
     )
     const exit = yield* Effect.exit(sim.on(node, plan))
     open.delete(call)
     if (Exit.isFailure(exit)) {
       if (calmFor() > 0 && !isCallerGone()) failures.push(`${call} fails: ${Cause.pretty(exit.cause)}`)
     } else if (worker !== Mailer || troubles.hanging !== Troubles.flood) {
-      // a flood can delay the timers of its own type
-      open.set(timer, { due: start + (after ?? 0), isOver: () => reports.done.has(timer) })
+      // a flood can delay the timers and tasks of its own type
+      open.set(work, { due: start + (after ?? 0), isOver: () => reports.done.has(work) })
     }
   })
 

@@ -12,19 +12,28 @@ import { EntityStore } from "../../src/EntityStore.ts"
 import { reasonOf } from "../../src/internal/messages/errors.ts"
 import * as History from "./history.ts"
 import * as Isolation from "./isolation.ts"
-import { type Closed, lastOf, Ledger, Ledgers, type Timer } from "./ledger.ts"
+import { type Closed, lastOf, Ledger, Ledgers, type Work } from "./ledger.ts"
 import { draw as drawTroubles, pick, type Sim, type Troubles } from "./troubles.ts"
 
-/** Only `c` is ever deleted. `a` has no follower, which would keep it awake for its timers. */
+/** Only `c` is ever deleted. `a` has no follower, which would keep it awake for its timers and tasks. */
 const ledgers = ["a", "b", "c"]
 
 interface Request {
   readonly ledger: string
   readonly id: string
   readonly kind: "Put" | "Try" | "Last" | "Delete"
-  readonly timer: Timer | undefined
+  readonly work: Work | undefined
   readonly hasKey: boolean
 }
+
+const drawWork = (id: string): Effect.Effect<Work> =>
+  Effect.all({
+    id: Effect.succeed(id),
+    after: pick([undefined, undefined, 300, 2000]),
+    to: pick(ledgers),
+    name: pick([undefined, undefined, "newest"]),
+    fails: pick([undefined, undefined, "before its call", "after its call"] as const)
+  })
 
 /** Returns a new request, or repeats a recent one that has a key. */
 const draw = Effect.fnUntraced(function*(earlier: ReadonlyArray<Request>) {
@@ -32,12 +41,12 @@ const draw = Effect.fnUntraced(function*(earlier: ReadonlyArray<Request>) {
   if (repeatable.length > 0 && (yield* Random.next) < 0.15) return yield* pick(repeatable)
   const id = `c${earlier.length}`
   // the result of a deletion holds the deleted log, so the checks must be able to get it again
-  if ((yield* Random.next) < 0.03) return { ledger: "c", id, kind: "Delete", timer: undefined, hasKey: true } as const
+  if ((yield* Random.next) < 0.03) return { ledger: "c", id, kind: "Delete", work: undefined, hasKey: true } as const
   const kind = yield* pick(["Put", "Put", "Try", "Try", "Last"] as const)
-  const hasTimer = kind !== "Last" && (yield* Random.next) < 0.3
-  const timer = { id, after: yield* pick([0, 300, 2000]), to: yield* pick([undefined, ...ledgers]) }
+  const hasWork = kind !== "Last" && (yield* Random.next) < 0.3
+  const work = hasWork ? yield* drawWork(id) : undefined
   const hasKey = kind !== "Last" && (yield* Random.next) < 0.3
-  return { ledger: yield* pick(ledgers), id, kind, timer: hasTimer ? timer : undefined, hasKey }
+  return { ledger: yield* pick(ledgers), id, kind, work, hasKey }
 })
 
 interface Result extends Pick<History.Answer, "hasAdded" | "last"> {
@@ -45,11 +54,11 @@ interface Result extends Pick<History.Answer, "hasAdded" | "last"> {
 }
 
 const send = Effect.fnUntraced(
-  function*({ id, kind, ledger, timer }: Request) {
+  function*({ id, kind, ledger, work }: Request) {
     const client = (yield* Ledger.client)(ledger)
     if (kind === "Last") return { hasAdded: false, last: yield* client.Last() }
-    if (kind === "Put") return { hasAdded: true, last: yield* client.Put({ id, timer }) }
-    if (kind === "Try") return { hasAdded: true, last: yield* client.Try({ id, timer }) }
+    if (kind === "Put") return { hasAdded: true, last: yield* client.Put({ id, work }) }
+    if (kind === "Try") return { hasAdded: true, last: yield* client.Try({ id, work }) }
     const closed = yield* client.Delete()
     return { hasAdded: false, last: lastOf(closed.log), closed }
   },
@@ -102,6 +111,7 @@ export const makeTotals = () => ({
   calls: 0,
   answers: 0,
   timers: 0,
+  tasks: 0,
   deletions: 0,
   updates: 0,
   probes: 0,
@@ -112,20 +122,20 @@ export const makeTotals = () => ({
 const afterFaults = <A, E>(sim: Sim, call: Effect.Effect<A, E, ClusterTest.Services>) =>
   Effect.retry(sim.on(sim.running()[0]!, Effect.timeout(call, "30 seconds")), { times: 3 })
 
-/** Waits until no timer is stored, and then reads the logs. An earlier call would wake the ledgers for their timers. */
+/** Waits until no timer or task is stored, and then reads the logs. An earlier call would wake the ledgers for that work. */
 const readLogs = Effect.fnUntraced(function*(sim: Sim) {
   const inspect = afterFaults(
     sim,
     EntityStore.use(({ inspect }) => Effect.forEach(ledgers, (ledger) => inspect(`Ledger/${ledger}`)))
   )
-  const hasNoTimers = Effect.map(inspect, (rows) => rows.every((row) => (row?.wake ?? null) === null))
+  const hasNoWork = Effect.map(inspect, (rows) => rows.every((row) => (row?.wake ?? null) === null))
   const versions = Effect.map(inspect, (rows) => rows.map((row) => row?.version ?? 0).join())
   const read = (ledger: string) => afterFaults(sim, Effect.flatMap(Ledger.client, (of) => of(ledger).Read()))
   while (true) {
     const before = yield* versions
     yield* Effect.mapError(
-      sim.until(hasNoTimers, { atMost: "2 minutes", every: "500 millis" }),
-      () => "lost timer: a stored timer does not end"
+      sim.until(hasNoWork, { atMost: "2 minutes", every: "500 millis" }),
+      () => "lost work: a stored timer or task does not end"
     )
     const logs = yield* Effect.forEach(ledgers, read)
     // a call that has failed can still take effect
@@ -183,7 +193,7 @@ export const program = (totals = makeTotals(), troubles?: Troubles) =>
     for (const ledger of ledgers) {
       const history = historyOf(ledger)
       const own = answers.filter((answer) => answer.ledger === ledger)
-      const timers = requests.flatMap((request) => request.ledger === ledger && request.timer ? [request.timer] : [])
+      const work = requests.flatMap((request) => request.ledger === ledger && request.work ? [request.work] : [])
       const [problem] = [
         ...History.repeats(history),
         ...History.wrongAnswers(history, own),
@@ -191,10 +201,11 @@ export const program = (totals = makeTotals(), troubles?: Troubles) =>
           history.includes(id) ? [`refused: ${id} has met a busy entity, but is stored`] : []
         ),
         ...History.staleAnswers(history, own, mayBeStale),
-        ...History.wrongTimers(history, timers, historyOf)
+        ...History.wrongWork(history, work, historyOf)
       ]
       if (problem !== undefined) return yield* Effect.fail(`${problem} (ledger ${ledger})`)
       totals.timers += history.filter((entry) => entry.endsWith("/fired")).length
+      totals.tasks += history.filter((entry) => entry.endsWith("/finished")).length
     }
 
     const problemsOfFollowers = () =>

@@ -11,13 +11,13 @@ import { Alarm, mailboxCapacity, Mailer } from "./workers.ts"
 
 it("durable entities lose and repeat nothing, and stay isolated, through faults and deploys", () => {
   const totals = makeTotals()
-  // The troubles are fixed, because three random draws can lack kills or hanging timers. The first run has neither, so
+  // The troubles are fixed, because three random draws can lack kills or hanging jobs. The first run has neither, so
   // more of its calls get answers.
   const hanging = mailboxCapacity + 6
   const runs: ReadonlyArray<Troubles> = [
     { lockedRow: Mailer },
-    { killingCall: Mailer, hanging },
-    { killingTimer: Mailer, killingCall: Mailer, lockedRow: Alarm, hanging }
+    { kind: "timer", killingWork: Alarm, killingCall: Mailer, hanging },
+    { kind: "task", killingWork: Mailer, killingCall: Mailer, lockedRow: Alarm, hanging }
   ]
   for (const [seed, troubles] of runs.entries()) {
     const search = { ...cluster, faults, seeds: [seed], maxShrinks: 20, program: program(totals, troubles) }
@@ -26,6 +26,7 @@ it("durable entities lose and repeat nothing, and stay isolated, through faults 
   }
   assert.isAbove(totals.answers, totals.calls / 2)
   assert.isAbove(totals.timers, 10)
+  assert.isAbove(totals.tasks, 10)
   assert.isAbove(totals.deletions, 0)
   assert.isAbove(totals.updates, 50)
   assert.isAbove(totals.probes, 15)

@@ -8,16 +8,8 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Random from "effect/Random"
 import type * as ClusterTest from "../../src/ClusterTest.ts"
-import {
-  Alarm,
-  mailboxCapacity,
-  Mailer,
-  maxFailures,
-  Process,
-  type Reports,
-  type Task,
-  type Worker
-} from "./workers.ts"
+import type { Kind } from "../../src/internal/durable/state/storedWork.ts"
+import { Alarm, type Job, mailboxCapacity, Mailer, maxFailures, Process, type Reports, type Worker } from "./workers.ts"
 
 export type Sim = Simulation.Simulation<ClusterTest.Services | Process | Reports>
 
@@ -39,32 +31,35 @@ export const clientOf = (worker: Worker, id: string) =>
   })
 
 export interface Troubles {
-  /** The type with a timer that kills its process. */
-  readonly killingTimer?: Worker | undefined
+  /** Where the jobs of `killingWork` and `hanging` run. Default: in tasks. */
+  readonly kind?: Kind | undefined
+  /** The type with a timer or a task that kills its process. */
+  readonly killingWork?: Worker | undefined
   /** The type with a call that kills its process. */
   readonly killingCall?: Worker | undefined
-  /** Number of mailers that wait for a dependency forever, each in a timer. The first one also waits in a call. */
+  /** Number of mailers that wait for a dependency forever, each in a timer or a task. The first one also waits in a call. */
   readonly hanging?: number | undefined
   /** The type with an entity whose row stays locked, while its callers go on. */
   readonly lockedRow?: Worker | undefined
 }
 
-/** More entities than can run their timers at once in one process. */
+/** More entities than can run their work at once in one process. */
 export const flood = 2100
 
 export const draw: Effect.Effect<Troubles> = Effect.all({
-  killingTimer: pick([undefined, undefined, Mailer, Alarm]),
+  kind: pick(["timer", "task"] as const),
+  killingWork: pick([undefined, undefined, Mailer, Alarm]),
   killingCall: pick([undefined, undefined, Mailer, Alarm]),
   lockedRow: pick([undefined, undefined, undefined, Mailer, Alarm]),
   // a flood takes as long as several other runs
   hanging: Effect.flatMap(Random.next, (at) => at < 0.02 ? Effect.succeed(flood) : pick([0, 1, mailboxCapacity + 6]))
 })
 
-const timer: Task = { id: "a timer", does: "kill" }
-const call: Task = { id: "a call", does: "kill" }
+const work: Job = { id: "a timer or a task", does: "kill" }
+const call: Job = { id: "a call", does: "kill" }
 
-/** A timer has no record of its first attempt, and other faults can keep a record from the store. */
-const maxKills = { [timer.id]: maxFailures + 2, [call.id]: 2 }
+/** A timer or a task has no record of its first attempt, and other faults can keep a record from the store. */
+const maxKills = { [work.id]: maxFailures + 2, [call.id]: 2 }
 
 export interface Kill {
   readonly id: string
@@ -113,29 +108,33 @@ const neighbors = (count: number) =>
   })
 
 /** Starts each trouble at a random time, during the other faults or after them. Ends when no further kill can follow. */
-export const cause = (sim: Sim, { done, locks }: Reports["Service"], troubles: Troubles) => {
-  const { hanging = 0, killingCall, killingTimer, lockedRow } = troubles
-  const plan = (worker: Worker, id: string, task: Task) =>
-    Effect.flatMap(clientOf(worker, id), (client) => client.Plan({ task }))
-  const run = (worker: Worker, id: string, task: Task) =>
-    Effect.ignore(onAnyNode(sim, Effect.flatMap(clientOf(worker, id), (client) => client.Run(task))))
+export const cause = Effect.fnUntraced(function*(sim: Sim, { done, locks }: Reports["Service"], troubles: Troubles) {
+  const trueClock = yield* Clock.Clock
+  const { hanging = 0, killingCall, killingWork, kind = "task", lockedRow } = troubles
+  const plan = (worker: Worker, id: string, job: Job) =>
+    Effect.gen(function*() {
+      const at = kind === "timer" ? Math.floor(yield* trueClock.currentTimeMillis) : undefined
+      yield* (yield* clientOf(worker, id)).Plan({ job, at })
+    })
+  const run = (worker: Worker, id: string, job: Job) =>
+    Effect.ignore(onAnyNode(sim, Effect.flatMap(clientOf(worker, id), (client) => client.Run(job))))
 
-  const killInTimer = Effect.fnUntraced(function*(worker: Worker) {
-    // a repeat could set a second timer, and a failed call may have set none
-    const isSet = yield* Effect.isSuccess(onAnyNode(sim, plan(worker, "guilty-timer", timer)))
+  const killInWork = Effect.fnUntraced(function*(worker: Worker) {
+    // a repeat could set a second job, and a failed call may have set none
+    const isSet = yield* Effect.isSuccess(onAnyNode(sim, plan(worker, "guilty-work", work)))
     if (!isSet) return
-    const isDone = Effect.sync(() => done.has(timer.id))
+    const isDone = Effect.sync(() => done.has(work.id))
     const hasEnded = yield* Effect.isSuccess(sim.until(isDone, { atMost: "2 minutes", every: "500 millis" }))
-    // the timers of one type that have met the same crashes run one by one, and each hanging one takes its time
+    // the jobs of one type that have met the same crashes run one by one, and each hanging one takes its time
     const mayWait = worker === Mailer && hanging > 1
-    if (!hasEnded && !mayWait) return yield* Effect.fail("lost timer: a timer has killed its process, and does not end")
+    if (!hasEnded && !mayWait) return yield* Effect.fail(`lost ${kind}: it has killed its process, and does not end`)
   })
 
   const hang = Effect.gen(function*() {
-    const task: Task = { id: "a mail", does: "hang" }
+    const job: Job = { id: "a mail", does: "hang" }
     const ids = yield* Effect.eventually(onAnyNode(sim, neighbors(hanging)))
-    yield* Effect.forEach(ids, (id) => Effect.ignore(onAnyNode(sim, plan(Mailer, id, task))), { concurrency: 200 })
-    yield* Effect.forkScoped(run(Mailer, ids[0]!, task))
+    yield* Effect.forEach(ids, (id) => Effect.ignore(onAnyNode(sim, plan(Mailer, id, job))), { concurrency: 200 })
+    yield* Effect.forkScoped(run(Mailer, ids[0]!, job))
   })
 
   const lock = Effect.fnUntraced(function*(worker: Worker) {
@@ -146,12 +145,12 @@ export const cause = (sim: Sim, { done, locks }: Reports["Service"], troubles: T
   })
 
   const chosen = [
-    ...killingTimer === undefined ? [] : [killInTimer(killingTimer)],
+    ...killingWork === undefined ? [] : [killInWork(killingWork)],
     ...killingCall === undefined ? [] : [run(killingCall, "guilty-call", call)],
     ...hanging === 0 ? [] : [hang],
     ...lockedRow === undefined ? [] : [lock(lockedRow)]
   ]
-  return Effect.forEach(
+  yield* Effect.forEach(
     chosen,
     Effect.fnUntraced(function*(trouble) {
       yield* Effect.sleep(yield* Random.nextIntBetween(1000, 16_000))
@@ -159,4 +158,4 @@ export const cause = (sim: Sim, { done, locks }: Reports["Service"], troubles: T
     }),
     { concurrency: "unbounded", discard: true }
   )
-}
+})
