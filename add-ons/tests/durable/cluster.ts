@@ -12,7 +12,7 @@ const ids = Array.makeBy(16, (index) => `ledger-${index}`)
 
 /** The knowledge of the client about one ledger. */
 const makeAccount = () => ({
-  /** The entries of acknowledged calls and of their timers. A reply also states the index of its entry. */
+  /** The entries of acknowledged calls and of their timers and tasks. A reply also states the index of its entry. */
   expected: new Map<string, number | undefined>(),
   events: Array.empty<string>(),
   /** The runner that has given the last reply. */
@@ -50,6 +50,7 @@ export const start = Effect.fnUntraced(function*(database: string) {
     accountOf(id).expected.set(entry, index)
     if (transfer === undefined) return
     accountOf(id).expected.set(`${entry} fired`, undefined)
+    accountOf(id).expected.set(`${entry} finished`, undefined)
     accountOf(transfer.to).expected.set(`${entry} sent`, undefined)
   })
 
@@ -76,7 +77,12 @@ export const start = Effect.fnUntraced(function*(database: string) {
 
   const compare = Effect.fnUntraced(function*(id: string) {
     const { events, expected } = accountOf(id)
-    const entries = yield* ledger(id).Read()
+    // a ledger without a follower has no events that show the end of its last task
+    const entries = yield* Effect.repeat(ledger(id).Read(), {
+      until: ({ length }) => length >= expected.size,
+      schedule: Schedule.spaced("100 millis"),
+      times: 100
+    })
     assert.sameMembers([...entries], [...expected.keys()], `the entries of ${id}`)
     for (const [entry, index] of expected) {
       if (index !== undefined) assert.strictEqual(entries[index], entry, `the reply to call ${entry} of ${id}`)
@@ -106,7 +112,7 @@ export const start = Effect.fnUntraced(function*(database: string) {
     inject: (next: typeof Fault.Type) => Effect.sync(() => void (fault = next)),
     /**
      * Runs an event while at least two runners get calls. Then checks that each ledger has each acknowledged entry and each
-     * entry of a timer exactly once, and that its follower has got the same entries in the same order.
+     * entry of a timer or a task exactly once, and that its follower has got the same entries in the same order.
      */
     survives: Effect.fnUntraced(
       function*<E, R>(event: Effect.Effect<unknown, E, R>) {

@@ -13,7 +13,7 @@ const suite = <E>(database: Effect.Effect<string, E, NodeServices.NodeServices |
 
   const test = <E>(title: string, event: (cluster: Cluster) => Effect.Effect<void, E, NodeServices.NodeServices>) =>
     it.live(
-      `${title} loses and repeats no update, timer or event`,
+      `${title} loses and repeats no update, timer, task or event`,
       () => Effect.provide(Effect.flatMap(shared, (cluster) => cluster.survives(event(cluster))), NodeServices.layer)
     )
 
