@@ -19,7 +19,7 @@ export const Counter = Entity.make("Counter", [
 export const Counters = DurableEntity.make(Counter, {
   state: Schema.Struct({ count: Schema.Int, text: Schema.String }),
   initial,
-  timer: Schema.Struct({ time: Schema.Int }),
+  timer: { payload: Schema.Struct({ time: Schema.Int }) },
   event: Schema.Struct({ count: Schema.Int, time: Schema.Int })
 })
 

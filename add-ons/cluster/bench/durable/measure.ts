@@ -1,13 +1,14 @@
 /** `pnpm add-ons bench durable`: measures durable entities in real processes. Each part has new processes and an empty database. */
 import { Effect } from "effect"
 import { allHold, checksTable, progress } from "../../../../lab/src/shared/checks.ts"
+import * as backlog from "./backlog.ts"
 import * as Databases from "./databases.ts"
 import * as followers from "./followers.ts"
 import * as stored from "./stored.ts"
 import * as timers from "./timers.ts"
 import * as updates from "./updates.ts"
 
-export const parts = ["updates", "stored", "timers", "followers"] as const
+export const parts = ["updates", "stored", "timers", "backlog", "followers"] as const
 
 export interface Options extends updates.Options {
   readonly databases: ReadonlyArray<Databases.Kind>
@@ -20,6 +21,7 @@ const measureDatabase = Effect.fnUntraced(function*(kind: Databases.Kind, option
     updates: updates.measure(create, options),
     stored: stored.measure(create),
     timers: timers.measure(create),
+    backlog: backlog.measure(create),
     followers: followers.measure(create)
   }
   return yield* Effect.forEach(

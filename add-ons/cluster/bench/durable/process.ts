@@ -3,6 +3,7 @@ import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { Array, Effect, Layer, ManagedRuntime, References, Scope } from "effect"
 import { ShardId, Sharding, ShardingConfig } from "effect/cluster"
+import * as backlog from "./backlog.ts"
 import * as Databases from "./databases.ts"
 import * as Entities from "./entities.ts"
 import * as followers from "./followers.ts"
@@ -23,13 +24,15 @@ const orders = {
   ...updates.orders,
   ...stored.orders,
   ...timers.orders,
+  ...backlog.orders,
   ...followers.makeOrders(),
   ...manyIds.makeOrders()
 }
 
 export type Orders = typeof orders
 
-const App = Entities.layer.pipe(
+const App = Layer.merge(Entities.layer, backlog.layer).pipe(
+  Layer.provide(backlog.layerCountingStore),
   Layer.provideMerge(Layer.provide(Polls.layer, EntityStore.layerSql)),
   Layer.provideMerge(GossipCluster.layer({ storage: "leases" })),
   Layer.provide(LeaseNode.layer({ socket: false })),
