@@ -136,6 +136,9 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
 
   const isLost = () => Deferred.isDoneUnsafe(lost)
 
+  /** `OpenAndBehind` means that a further write must follow the open one. */
+  let writing: "Idle" | "Open" | "OpenAndBehind" = "Idle"
+
   /** Ends the wait at the gate for these groups. A group holds the changes between two attempts to write. */
   const endGroups = (ended: ReadonlyArray<Group>, result: Effect.Effect<void, PersistenceError>) => {
     for (const { size } of ended) host.uncommitted -= size
@@ -153,6 +156,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   /** Begins an attempt to write, and returns its data: all changes that the store has not confirmed. */
   const beginWrite = (): Write => {
     sent = current
+    writing = "Open"
     unstored.beginAttempt()
     calls.prune(earliestNow(), definition.maxSize)
     const trim = current.history.trimmed
@@ -188,7 +192,9 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     if (isLost()) return giveUpClaim()
     const written = unstored.takeInFlight()
     stored = sent
-    if (!unstored.isEmpty) submit()
+    const needsNextWrite = writing === "OpenAndBehind"
+    writing = "Idle"
+    if (needsNextWrite) flush()
     const change = { row: stored, events: written.flatMap(({ events }) => events) }
     if (observer !== undefined) Steps.reportCommit(observer, definition, key, change)
     for (const listener of listeners) Queue.offerUnsafe(listener, change)
@@ -197,6 +203,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   const submit = (): void => {
+    writing = "Open"
     const submittedAt = monotonicMillis(clock)
     store.writes.submit({
       key,
@@ -207,8 +214,15 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     })
   }
 
-  /** Applies an outcome, and starts its write. The caller must hold the mutex. */
-  const commit = (outcome: Outcome<S>): void => {
+  /** Starts the write of all changes. If a write is already open, its next attempt or the following write has them. */
+  const flush = (): void => {
+    if (unstored.isEmpty || isLost()) return
+    if (writing === "Idle") submit()
+    else writing = "OpenAndBehind"
+  }
+
+  /** Applies an outcome without starting its write. The caller must hold the mutex, and must call `flush` later. */
+  const apply = (outcome: Outcome<S>): void => {
     const { call, change, receipt } = outcome
     if (isLost()) return
     current = change?.row ?? current
@@ -217,7 +231,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     renewedAt = monotonicMillis(clock)
     if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + recordLifetime))
 
-    const startsWrite = unstored.isEmpty
+    const isFirstChange = unstored.isEmpty
     const group = unstored.openGroup()
     for (const event of change?.events ?? []) group.events.push(event)
     if (receipt !== undefined) {
@@ -225,18 +239,28 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + retention) })
       lookups.onCommit(receipt)
     }
-    const size = sizeOfOutcome(outcome) + (startsWrite ? current.text.length : 0)
+    const size = sizeOfOutcome(outcome) + (isFirstChange ? current.text.length : 0)
     group.size += size
     host.uncommitted += size
-    // If a write is already open, its next attempt or the following write carries this change.
-    if (startsWrite) submit()
+  }
+
+  /** Applies an outcome, and starts its write. The caller must hold the mutex. */
+  const commit = (outcome: Outcome<S>): void => {
+    apply(outcome)
+    flush()
+  }
+
+  /** Returns an effect that waits until all changes up to now are stored. It leaves `flush` to others. */
+  const awaitFlush = (): Effect.Effect<void, PersistenceError> => {
+    const newest = unstored.newest
+    if (isLost()) return askCallerToRepeat
+    return newest === undefined ? Effect.void : Deferred.await(newest.done)
   }
 
   /** Returns an effect that waits until all changes up to now are stored. */
   const gate = (): Effect.Effect<void, PersistenceError> => {
-    const newest = unstored.newest
-    if (isLost()) return askCallerToRepeat
-    return newest === undefined ? Effect.void : Deferred.await(newest.done)
+    flush()
+    return awaitFlush()
   }
 
   /** Emits the stored row, and then each commit once it is stored. A slow reader skips the older commits. */
@@ -257,7 +281,10 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     key,
     mutex,
     calls,
+    apply,
+    flush,
     commit,
+    awaitFlush,
     gate,
     findReceipt: lookups.start,
     commits,

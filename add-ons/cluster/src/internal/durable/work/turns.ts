@@ -46,6 +46,13 @@ export interface Turns {
   ) => Effect.Effect<"Committed" | "Removed", AttemptError>
 }
 
+/**
+ * Each write has all work of the entity, so one write for each turn would cost quadratic bytes. While further turns are
+ * waiting, a write therefore starts only when it has one turn for this number of stored timers and tasks. A shorter list
+ * is written after each turn, and a call always starts a write.
+ */
+const workPerTurn = 64
+
 const blocksEntity = "the handler still blocks its entity. Move slow work into `onTask`, before `finish`, " +
   "or raise `timer.timeout`"
 
@@ -57,6 +64,9 @@ export const make = <S, T, E>(
   const { host: { definition, store }, key, mutex } = activation
   /** Only one turn at a time waits for the mutex, so that a call never waits behind many timers. */
   const queue = new Mutex()
+  /** The number of turns that are waiting or running. */
+  let openTurns = 0
+  let unflushedTurns = 0
 
   const find: Turns["find"] = (id) =>
     activation.isLost() ? undefined : activation.current().timers.find((work) => work.id === id)
@@ -71,13 +81,27 @@ export const make = <S, T, E>(
     yield* runWithDraft(drafts, { occupies: key, isRetried: true }, draft, handler)
     const finished = draft.finish(key, store.newId)
     if (finished._tag === "Failure") return yield* fail(finished.failure)
-    activation.commit({ change: finished.success })
+    activation.apply({ change: finished.success })
+    unflushedTurns++
     return "Committed" as const
+  })
+
+  const endTurn = Effect.sync(() => {
+    openTurns--
+    const canShare = openTurns > 0 && unflushedTurns * workPerTurn < activation.current().timers.length
+    if (canShare) return
+    unflushedTurns = 0
+    activation.flush()
   })
 
   return {
     find,
     hasName: (name) => activation.current().timers.some((work) => work.name === name),
-    run: (id, handlerOf) => queue.run(mutex.run(runAlone(id, handlerOf)))
+    run: (id, handlerOf) =>
+      Effect.acquireUseRelease(
+        Effect.sync(() => openTurns++),
+        () => queue.run(mutex.run(runAlone(id, handlerOf))),
+        () => endTurn
+      )
   }
 }
