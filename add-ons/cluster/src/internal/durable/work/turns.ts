@@ -9,7 +9,7 @@ import type { Scope } from "effect/Scope"
 import { fail } from "../../messages/answers.ts"
 import type { DurableActivation } from "../activation.ts"
 import { Mutex } from "../mutex.ts"
-import { Draft } from "../state/draft.ts"
+import { type Change, Draft } from "../state/draft.ts"
 import { type Drafts, runWithDraft } from "../state/state.ts"
 import type { StoredWork } from "../state/storedWork.ts"
 
@@ -32,10 +32,12 @@ export const limit = <A>(
     orElse: () => Effect.fail(new TooSlow({ message: `after ${duration / 1000} s, ${problem}` }))
   })
 
-export interface Turns {
+export interface Turns<S = never> {
   /** Returns the present form of a timer or a task, unless it has been removed. */
   readonly find: (id: string) => StoredWork | undefined
   readonly hasName: (name: string) => boolean
+  /** Commits a change of stored work, which can share its write with the waiting turns. The caller must hold the mutex. */
+  readonly commit: (change: Change<S>) => void
   /**
    * Runs the turn that ends this work. `handlerOf` gets the work as it is when the turn begins. Returns `"Removed"`, and
    * runs nothing, if another handler has removed the work by then.
@@ -48,10 +50,10 @@ export interface Turns {
 
 /**
  * Each write has all work of the entity, so one write for each turn would cost quadratic bytes. While further turns are
- * waiting, a write therefore starts only when it has one turn for this number of stored timers and tasks. A shorter list
+ * waiting, a write therefore starts only when it has one change for this number of stored timers and tasks. A shorter list
  * is written after each turn, and a call always starts a write.
  */
-const workPerTurn = 64
+const workPerChange = 64
 
 const blocksEntity = "the handler still blocks its entity. Move slow work into `onTask`, before `finish`, " +
   "or raise `timer.timeout`"
@@ -60,13 +62,13 @@ export const make = <S, T, E>(
   activation: DurableActivation<S, T, E>,
   drafts: Drafts<S>,
   awaitShardLock: Effect.Effect<void>
-): Turns => {
+): Turns<S> => {
   const { host: { definition, store }, key, mutex } = activation
   /** Only one turn at a time waits for the mutex, so that a call never waits behind many timers. */
   const queue = new Mutex()
   /** The number of turns that are waiting or running. */
   let openTurns = 0
-  let unflushedTurns = 0
+  let unflushedChanges = 0
 
   const find: Turns["find"] = (id) =>
     activation.isLost() ? undefined : activation.current().timers.find((work) => work.id === id)
@@ -82,20 +84,29 @@ export const make = <S, T, E>(
     const finished = draft.finish(key, store.newId)
     if (finished._tag === "Failure") return yield* fail(finished.failure)
     activation.apply({ change: finished.success })
-    unflushedTurns++
+    unflushedChanges++
     return "Committed" as const
   })
 
+  const flushUnlessShared = (): void => {
+    const canShare = openTurns > 0 && unflushedChanges * workPerChange < activation.current().timers.length
+    if (canShare) return
+    unflushedChanges = 0
+    activation.flush()
+  }
+
   const endTurn = Effect.sync(() => {
     openTurns--
-    const canShare = openTurns > 0 && unflushedTurns * workPerTurn < activation.current().timers.length
-    if (canShare) return
-    unflushedTurns = 0
-    activation.flush()
+    flushUnlessShared()
   })
 
   return {
     find,
+    commit: (change) => {
+      activation.apply({ change })
+      unflushedChanges++
+      flushUnlessShared()
+    },
     hasName: (name) => activation.current().timers.some((work) => work.name === name),
     run: (id, handlerOf) =>
       Effect.acquireUseRelease(
