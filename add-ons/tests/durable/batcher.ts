@@ -42,7 +42,8 @@ const layerBatchers = (runner: string, file: string) =>
   }), {
     onTask: Effect.fnUntraced(function*({ id, payload }) {
       yield* Effect.sleep("500 millis")
-      appendFileSync(file, `${Schema.encodeSync(Delivery)({ key: id, items: payload })}\n`)
+      const line = yield* Schema.encodeEffect(Delivery)({ key: id, items: payload })
+      appendFileSync(file, `${line}\n`)
       yield* Effect.sleep("500 millis")
     })
   })

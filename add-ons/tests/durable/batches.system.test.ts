@@ -25,13 +25,12 @@ it.live(
       let items = 0
       let isCalling = true
 
-      const call = Effect.fnUntraced(function*(id: string) {
-        while (isCalling) {
-          const runner = yield* batcher(id).Add({ item: items++ })
-          replies.set(runner, (replies.get(runner) ?? 0) + 1)
-          yield* Effect.sleep("150 millis")
-        }
+      const add = Effect.fnUntraced(function*(id: string) {
+        const runner = yield* batcher(id).Add({ item: items++ })
+        replies.set(runner, (replies.get(runner) ?? 0) + 1)
+        yield* Effect.sleep("150 millis")
       })
+      const call = (id: string) => Effect.repeat(add(id), { while: () => isCalling })
 
       /** Starts a runner, and waits until it has been at work for a while. */
       const launch = Effect.gen(function*() {

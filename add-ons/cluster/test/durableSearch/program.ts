@@ -43,7 +43,7 @@ const draw = Effect.fnUntraced(function*(earlier: ReadonlyArray<Request>) {
   // the result of a deletion holds the deleted log, so the checks must be able to get it again
   if ((yield* Random.next) < 0.03) return { ledger: "c", id, kind: "Delete", work: undefined, hasKey: true } as const
   const kind = yield* pick(["Put", "Put", "Try", "Try", "Last"] as const)
-  const hasWork = kind !== "Last" && (yield* Random.next) < 0.3
+  const hasWork = kind !== "Last" && (yield* Random.next) < 0.6
   const work = hasWork ? yield* drawWork(id) : undefined
   const hasKey = kind !== "Last" && (yield* Random.next) < 0.3
   return { ledger: yield* pick(ledgers), id, kind, work, hasKey }
