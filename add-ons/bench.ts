@@ -74,7 +74,7 @@ const persisting = Command.make(
   })
 ).pipe(
   Command.withDescription(
-    "Measure durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
+    "Measure durable entities against one UPDATE per call, and at scale: about 12 minutes, with PostgreSQL"
   )
 )
 
