@@ -110,3 +110,22 @@ describe("the committed state", () => {
       assert.strictEqual(stored.order.label, "1 set")
     })))
 })
+
+describe("the copy of an instance", () => {
+  it("gets no default for a field that the original lacks", () => {
+    const discount = Schema.optionalKey(Schema.Int).pipe(Schema.withConstructorDefault(Effect.succeed(5)))
+    class Offer extends Schema.Class<Offer>("Offer")({ discount }) {}
+    assert.deepStrictEqual(Schema.encodeSync(Offer)(frozenCopy(Schema.decodeSync(Offer)({}))), {})
+  })
+
+  it("keeps its value if the class has a constructor with other parameters", () => {
+    class Money extends Schema.Class<Money>("Money")({ cents: Schema.Int }) {}
+    class Euros extends Money {
+      // @effect-diagnostics-next-line overriddenSchemaConstructor:off
+      constructor(euros: number) {
+        super({ cents: euros * 100 })
+      }
+    }
+    assert.deepStrictEqual(Schema.encodeSync(Money)(frozenCopy(new Euros(2))), { cents: 200 })
+  })
+})
