@@ -60,6 +60,27 @@ describe("a persisted message for a type that its runner lacks", () => {
     )
   })
 
+  it.each([true, false])("runs once if that runner has sent it: discard is %s", (discard) => {
+    const done: Array<number> = []
+    run(
+      Layer.empty,
+      workers(done),
+      Effect.fnUntraced(function*(sim) {
+        const calls = yield* Effect.forkChild(sim.on("n0", submitAll(Worker, discard)))
+        yield* sim.advance("5 seconds")
+        assert.isUndefined(calls.pollUnsafe())
+        yield* sim.join("n2")
+        yield* sim.advance("5 seconds")
+        yield* sim.stop("n1")
+        yield* sim.advance("5 seconds")
+        yield* sim.on("n0", Layer.build(workers(done)))
+        yield* sim.advance("30 seconds")
+        yield* Fiber.join(calls)
+        assert.sameMembers(done, jobs)
+      })
+    )
+  })
+
   it("runs once after a slow layer has been built", () => {
     const done: Array<number> = []
     run(
