@@ -4,7 +4,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, FileSystem, Layer, Redacted, References, type Scope } from "effect"
+import { Deferred, Effect, FileSystem, Layer, Logger, Redacted, References, type Scope } from "effect"
 import type { ShardingConfig } from "effect/cluster"
 import { SqlClient } from "effect/sql"
 import * as PgBouncer from "../../../../../tests/servers/pgbouncer.ts"
@@ -98,6 +98,68 @@ describe.skipIf(Postgres.isSkipped)("on PostgreSQL", () => {
       )
       yield* Effect.provide(useOtherSchema, clientOf(url))
       yield* assertRefused(start("staging", clientOf(url)), /another schema.*a database of its own/)
+    })
+  )
+
+  test(
+    "a running cluster admits its own processes after its tables were restored",
+    Effect.gen(function*() {
+      const client = clientOf(yield* create("restored"))
+      yield* start("production", client)
+      // A restore or a logical replica gives the table another OID.
+      const replaceTable = SqlClient.SqlClient.use((sql) =>
+        sql.withTransaction(Effect.all([
+          sql`ALTER TABLE cluster_runners RENAME TO former_runners`,
+          sql`CREATE TABLE cluster_runners (LIKE former_runners INCLUDING ALL)`,
+          sql`INSERT INTO cluster_runners SELECT * FROM former_runners`
+        ]))
+      )
+      yield* Effect.provide(replaceTable, client)
+      yield* start("production", client)
+    })
+  )
+
+  test(
+    "a runner logs an error if another cluster has come while it had no session",
+    Effect.gen(function*() {
+      const client = clientOf(yield* create("reconnected"))
+      const logged = yield* Deferred.make<void>()
+      const logger = Logger.make(({ message }) => {
+        if (/another name than "production"/.test(String(message))) Deferred.doneUnsafe(logged, Effect.void)
+      })
+      yield* start("production", client).pipe(
+        Effect.provide(Logger.layer([logger])),
+        Effect.provideService(References.MinimumLogLevel, "Error")
+      )
+      // Take the lock of another cluster first, so that the runner cannot reconnect before it.
+      const displace = SqlClient.SqlClient.use((sql) =>
+        sql.withTransaction(Effect.all([
+          sql`SELECT pg_advisory_xact_lock_shared(x'676f7363'::int, 1)::text`,
+          sql`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+            WHERE datname = current_database() AND pid <> pg_backend_pid()`,
+          Effect.timeout(Deferred.await(logged), "20 seconds")
+        ]))
+      )
+      yield* Effect.provide(displace, client)
+    })
+  )
+
+  test(
+    "a process starts while the last one of its cluster releases the claim",
+    Effect.gen(function*() {
+      const client = clientOf(yield* create("released"))
+      const config: Config = { shardLockDisableAdvisory: true }
+      yield* Effect.scoped(start("production", client, config))
+      // The claim disappears between the statement that writes it and the one that reads it.
+      const releaseAtOnce = SqlClient.SqlClient.use((sql) =>
+        Effect.all([
+          sql`CREATE FUNCTION release_claim() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN DELETE FROM cluster_locks; RETURN NULL; END'`,
+          sql`CREATE TRIGGER release_claim AFTER INSERT ON cluster_locks EXECUTE FUNCTION release_claim()`
+        ])
+      )
+      yield* Effect.provide(releaseAtOnce, client)
+      yield* start("production", client, config, true)
     })
   )
 
