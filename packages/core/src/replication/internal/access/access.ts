@@ -1,0 +1,98 @@
+/** Answers the requests of `requests.ts` for one open collection. Each map and each CRDT registers its `Access`. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import type { Scope } from "effect/Scope"
+import type { Version } from "../model.ts"
+import type { OpenCollection } from "../openCollection.ts"
+import { awaitStable } from "../stability/awaitStable.ts"
+import { nothing, type Outcome, type Request } from "./requests.ts"
+
+/** Its message goes only to the command, because it can contain keys and values. */
+export class Refused extends Schema.TaggedError<Refused>()("Refused", { message: Schema.String }) {}
+
+export const refuse = (message: string): Effect.Effect<never, Refused> => Effect.fail(new Refused({ message }))
+
+export const orRefuse = <A, E extends { readonly message: string }>(
+  effect: Effect.Effect<A, E>
+): Effect.Effect<A, Refused> => Effect.mapError(effect, ({ message }) => new Refused({ message }))
+
+/** Sends lines to the command, and waits while the command reads slowly. */
+export type Send = (lines: ReadonlyArray<object>) => Effect.Effect<void>
+
+export type Access = (request: Request, send: Send) => Effect.Effect<Outcome, Refused>
+
+/** The result of a request, with the version of its last write if it has written. */
+export interface Handled {
+  readonly outcome: Outcome
+  readonly version?: Version | undefined
+}
+
+export type Handle = (
+  request: Exclude<Request, { readonly _tag: "AwaitStable" }>,
+  send: Send
+) => Effect.Effect<Handled, Refused>
+
+/**
+ * The values of a map whose schema stores bytes in a format of its own. With it, the command `effect-gossip` shows and takes
+ * the values themselves.
+ *
+ * @category replication
+ * @since 0.1.0
+ */
+export interface InnerFormat {
+  /** Throws if the bytes are malformed. */
+  readonly decode: (bytes: Uint8Array) => unknown
+  /** Throws if the format cannot hold the value. */
+  readonly encode: (value: unknown) => Uint8Array
+  /** Returns the reason if the application's own schema rejects the bytes. */
+  readonly findProblem: (bytes: Uint8Array) => Effect.Effect<string | undefined>
+}
+
+/**
+ * Provide it to the layer of a map whose values are `Schema.Uint8Array`.
+ *
+ * @category replication
+ * @since 0.1.0
+ */
+export const InnerFormat: Context.Reference<InnerFormat | undefined> = Context.Reference<InnerFormat | undefined>(
+  "@effect-gossip/core/replication/internal/access/access/InnerFormat",
+  { defaultValue: () => undefined }
+)
+
+const isWrite = (request: Request): boolean =>
+  request._tag === "Import" ? !request.isCheck : ["Set", "Delete", "DeleteAll"].includes(request._tag)
+
+/** Offers a collection to the command until the scope closes. */
+export const register = (
+  all: Map<string, Access>,
+  collection: OpenCollection,
+  handle: Handle
+): Effect.Effect<void, never, Scope> => {
+  const { name } = collection.handle
+  let lastVersion: Version | undefined
+
+  const access: Access = Effect.fnUntraced(function*(request, send) {
+    if (!collection.gate.isSynced()) return yield* refuse(`the first sync of ${name} is not complete`)
+    if (request._tag === "AwaitStable") {
+      if (lastVersion !== undefined) {
+        yield* orRefuse(awaitStable(name, collection.progress(lastVersion), { timeout: request.timeout }))
+      }
+      return nothing
+    }
+    const { outcome, version } = yield* handle(request, send)
+    lastVersion = version ?? lastVersion
+    if (isWrite(request)) {
+      const { added, deleted, merged, overwritten } = outcome
+      const counts = `${added} added, ${overwritten} overwritten, ${deleted} deleted, ${merged} merged`
+      yield* Effect.logInfo(`the command effect-gossip has written to ${name}: ${counts}`)
+    }
+    // A collection that has closed has no entries, so it would seem empty.
+    if (collection.isClosed()) return yield* refuse(`${name} has closed`)
+    return outcome
+  })
+
+  return Effect.asVoid(
+    Effect.acquireRelease(Effect.sync(() => all.set(name, access)), () => Effect.sync(() => all.delete(name)))
+  )
+}

@@ -1,0 +1,48 @@
+/** Exports the state of a CRDT, and merges an imported one. A merge never rolls the CRDT back. */
+import * as Effect from "effect/Effect"
+import * as Base64 from "effect/encoding/Base64"
+import * as Result from "effect/Result"
+import type { State } from "../../../crdt/state.ts"
+import type { States } from "../../../crdt/states.ts"
+import type { OpenCollection } from "../openCollection.ts"
+import { type Handle, orRefuse, refuse } from "./access.ts"
+import { type Line, nothing, type RequestOf } from "./requests.ts"
+
+export const make = (
+  collection: OpenCollection,
+  states: States<State<unknown>>,
+  currentState: () => State<unknown>
+): Handle => {
+  const { name } = collection.handle
+
+  const read = (line: Line): Result.Result<State<unknown>, string> => {
+    if (!("crdt" in line)) return Result.fail(`${name} is a CRDT, and not a map`)
+    const state = Result.getOrUndefined(Result.map(Base64.decode(line.state), states.decode))
+    if (state === undefined) return Result.fail(`the state is damaged, or belongs to another type of CRDT than ${name}`)
+    if (!states.mayLoseWrites(currentState(), state)) return Result.succeed(state)
+    return Result.fail(
+      `${name} has retired the processes that wrote this state, so a merge could drop their writes. If the CRDT has ` +
+        `existed since the export, it has them: add --skip ${name}. Otherwise import into a cluster where it is still empty`
+    )
+  }
+
+  const importLines = Effect.fnUntraced(function*({ isCheck, lines }: RequestOf<"Import">) {
+    const results = lines.map(read)
+    const problems = results.flatMap((result, index) =>
+      Result.isFailure(result) ? [{ index, problem: result.failure }] : []
+    )
+    const outcome = { ...nothing, merged: lines.length, problems }
+    if (isCheck) return { outcome }
+    if (problems.length > 0) return yield* refuse(problems[0]!.problem)
+    const imported = results.map(Result.getOrThrow).reduce(states.merge, currentState())
+    return { outcome, version: yield* orRefuse(collection.update(() => imported)) }
+  })
+
+  return (request, send) => {
+    if (request._tag === "Import") return importLines(request)
+    if (request._tag !== "Export") return refuse(`${name} is a CRDT, which has no keys`)
+    const bytes = states.encode(currentState())
+    if (bytes === undefined) return refuse(`the state of ${name} is too large`)
+    return Effect.as(send([{ crdt: name, state: Base64.encode(bytes) }]), { outcome: nothing })
+  }
+}

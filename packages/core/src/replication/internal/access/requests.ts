@@ -1,0 +1,92 @@
+/**
+ * The requests with which the command `effect-gossip` reaches the data of a running node, and the lines of its files.
+ *
+ * ```text
+ * command                      node
+ *   one request, as JSON   ->
+ *                          <-   lines of entries, if the request reads
+ *                          <-   one `Ending`
+ * ```
+ *
+ * An answer without its ending has been cut off.
+ */
+import * as Schema from "effect/Schema"
+
+/** An entry of a map. `key` and `value` have their stored form, in the JSON of `taggedJson.ts`. */
+export const MapLine = Schema.Struct({
+  map: Schema.String,
+  key: Schema.Unknown,
+  value: Schema.Unknown,
+  /** An ISO time, or `null` for never. Without this field, the entry gets the map's `timeToLive`. */
+  expiresAt: Schema.optionalKey(Schema.NullOr(Schema.String)),
+  /** The schemas of the exporting node have rejected this entry, so an import does not check it. */
+  unreadable: Schema.optionalKey(Schema.Literal(true))
+})
+export type MapLine = typeof MapLine.Type
+
+/** The state of a CRDT, in base64 of the encoding that its store has. */
+export const CrdtLine = Schema.Struct({ crdt: Schema.String, state: Schema.String })
+export type CrdtLine = typeof CrdtLine.Type
+
+export type Line = MapLine | CrdtLine
+
+const name = Schema.String
+const overwriteUnreadable = Schema.Boolean
+
+/** A key or a value is text where a person has typed it, because only the node's schema can tell `42` from `"42"`. */
+export const Request = Schema.TaggedUnion({
+  Get: { name, key: Schema.String },
+  Export: { name },
+  Watch: { name },
+  Set: {
+    name,
+    key: Schema.String,
+    value: Schema.String,
+    timeToLive: Schema.NullOr(Schema.Finite),
+    overwriteUnreadable
+  },
+  Delete: { name, key: Schema.String, overwriteUnreadable },
+  DeleteAll: { name, keys: Schema.Array(Schema.Unknown), overwriteUnreadable },
+  Import: {
+    name,
+    lines: Schema.Array(Schema.Union([MapLine, CrdtLine])),
+    /** Reports what the import would do, and writes nothing. */
+    isCheck: Schema.Boolean,
+    /** The entries come back as they were, even if today's schemas reject them. */
+    isBackup: Schema.Boolean,
+    ifAbsent: Schema.Boolean,
+    overwriteUnreadable
+  },
+  /** Waits until the writes of all earlier requests are stable. `timeout` is in milliseconds. */
+  AwaitStable: { name, timeout: Schema.Finite }
+})
+export type Request = typeof Request.Type
+export type RequestOf<Tag extends Request["_tag"]> = Extract<Request, { readonly _tag: Tag }>
+
+/** The numbers of keys that a request has changed, or would change. */
+export const Outcome = Schema.Struct({
+  added: Schema.Int,
+  overwritten: Schema.Int,
+  deleted: Schema.Int,
+  /** Existing keys that `ifAbsent` has left alone. */
+  kept: Schema.Int,
+  expired: Schema.Int,
+  /** States of CRDTs. */
+  merged: Schema.Int,
+  /** The number of further keys that fit into the map. */
+  room: Schema.optionalKey(Schema.Int),
+  /** The bad lines of a check, by their index in the request. */
+  problems: Schema.Array(Schema.Struct({ index: Schema.Int, problem: Schema.String }))
+})
+export type Outcome = typeof Outcome.Type
+
+export const nothing: Outcome = { added: 0, overwritten: 0, deleted: 0, kept: 0, expired: 0, merged: 0, problems: [] }
+
+export const Ending = Schema.Union([
+  Schema.Struct({ ending: Schema.Literal("Done"), outcome: Outcome }),
+  Schema.Struct({ ending: Schema.Literal("Refused"), problem: Schema.String })
+])
+export type Ending = typeof Ending.Type
+
+/** No line of an entry begins like this. */
+export const endingPrefix = `{"ending":`

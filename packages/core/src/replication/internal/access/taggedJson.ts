@@ -1,0 +1,97 @@
+/**
+ * Converts plain values to JSON and back, without loss. An object whose only field begins with `$` is a **tag**, and stands
+ * for a value that JSON lacks. Backups have this form, so a tag must never change.
+ *
+ * | JSON                                        | value                                         |
+ * | ------------------------------------------- | --------------------------------------------- |
+ * | `{"$date": "2026-01-15T09:30:00.000Z"}`     | a `Date`                                      |
+ * | `{"$bytes": "AQI="}`                        | a `Uint8Array`, in base64                     |
+ * | `{"$bigint": "5"}`                          | a `bigint`                                    |
+ * | `{"$number": "NaN"}`                        | `NaN`, `Infinity`, `-Infinity` or `-0`        |
+ * | `{"$undefined": true}`                      | `undefined`                                   |
+ * | `{"$map": [[key, value]]}`, `{"$set": [1]}` | a `Map` and a `Set`, which only add-ons store |
+ * | `{"$object": {"$ref": 1}}`                  | an object that would look like a tag          |
+ */
+import * as Base64 from "effect/encoding/Base64"
+import * as Predicate from "effect/Predicate"
+import * as Result from "effect/Result"
+
+const mapFields = (object: object, f: (value: unknown) => unknown): object =>
+  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, f(value)]))
+
+const tagOf = (object: object): string | undefined => {
+  const names = Object.keys(object)
+  return names.length === 1 && names[0]!.startsWith("$") ? names[0] : undefined
+}
+
+const numberToJson = (value: number): unknown => {
+  if (Object.is(value, -0)) return { $number: "-0" }
+  return Number.isFinite(value) ? value : { $number: String(value) }
+}
+
+export const toJson = (value: unknown): unknown => {
+  if (value === undefined) return { $undefined: true }
+  if (typeof value === "bigint") return { $bigint: String(value) }
+  if (typeof value === "number") return numberToJson(value)
+  if (typeof value !== "object" || value === null) return value
+  if (Array.isArray(value)) return value.map(toJson)
+  if (Predicate.isDate(value)) return { $date: value.toISOString() }
+  if (Predicate.isUint8Array(value)) return { $bytes: Base64.encode(value) }
+  if (Predicate.isMap(value)) return { $map: Array.from(value, toJson) }
+  if (Predicate.isSet(value)) return { $set: Array.from(value, toJson) }
+  const fields = mapFields(value, toJson)
+  return tagOf(value) === undefined ? fields : { $object: fields }
+}
+
+/** Reads an ISO time that names its zone. Without a zone, the result would depend on the machine. */
+export const parseTime = (text: unknown): number | undefined => {
+  const isIso = typeof text === "string" && /^[+-]?\d{4,6}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/.test(text)
+  // oxlint-disable-next-line no-restricted-globals -- a `Date` is only data here
+  const time = isIso ? Date.parse(text) : NaN
+  return Number.isNaN(time) ? undefined : time
+}
+
+// oxlint-disable-next-line no-restricted-globals -- a `Date` is only data here
+export const dateOf = (time: number): Date => new Date(time)
+
+const invalid = (tag: string, expected: string): never => {
+  throw new TypeError(`the tag ${tag} needs ${expected}`)
+}
+
+export const bytesOf = (base64: unknown): Uint8Array =>
+  (typeof base64 === "string" ? Result.getOrUndefined(Base64.decode(base64)) : undefined) ?? invalid("$bytes", "base64")
+
+const isPair = (json: unknown): json is [unknown, unknown] => Array.isArray(json) && json.length === 2
+
+const readTag = (tag: string, content: unknown): unknown => {
+  switch (tag) {
+    case "$undefined":
+      return undefined
+    case "$bigint":
+      return typeof content === "string" && /^-?\d+$/.test(content) ? BigInt(content) : invalid(tag, "digits in quotes")
+    case "$number":
+      return /^(NaN|-?Infinity|-0)$/.test(String(content)) ? Number(content) : invalid(tag, "NaN, Infinity or -0")
+    case "$date":
+      return dateOf(parseTime(content) ?? invalid(tag, "a time with its zone, such as 2026-01-15T09:30:00Z"))
+    case "$bytes":
+      return bytesOf(content)
+    case "$map":
+      return Array.isArray(content) && content.every(isPair)
+        ? new Map(content.map(([key, value]) => [fromJson(key), fromJson(value)]))
+        : invalid(tag, "a list of pairs")
+    case "$set":
+      return Array.isArray(content) ? new Set(content.map(fromJson)) : invalid(tag, "a list")
+    case "$object":
+      return Predicate.isObject(content) ? mapFields(content, fromJson) : invalid(tag, "an object")
+    default:
+      throw new TypeError(`the tag ${tag} is unknown. For an object with this field, write {"$object": {…}}`)
+  }
+}
+
+/** Throws if a tag is invalid. */
+export const fromJson = (json: unknown): unknown => {
+  if (typeof json !== "object" || json === null) return json
+  if (Array.isArray(json)) return json.map(fromJson)
+  const tag = tagOf(json)
+  return tag === undefined ? mapFields(json, fromJson) : readTag(tag, Object.values(json)[0])
+}
