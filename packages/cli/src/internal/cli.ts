@@ -15,12 +15,14 @@ import * as Command from "effect/cli/Command"
 import * as GlobalFlag from "effect/cli/GlobalFlag"
 import * as Effect from "effect/Effect"
 import { createRequire } from "node:module"
+import { backup } from "./commands/backup.ts"
 import { dashboard } from "./commands/dashboard.ts"
 import { dev } from "./commands/dev.ts"
 import { doctor } from "./commands/doctor.ts"
 import { forget } from "./commands/forget.ts"
 import { keygen } from "./commands/keygen.ts"
 import { leases } from "./commands/leases.ts"
+import { map } from "./commands/map.ts"
 import { members } from "./commands/members.ts"
 import { propagation } from "./commands/propagation.ts"
 import { watch } from "./commands/watch.ts"
@@ -33,7 +35,20 @@ const command = Command.make("effect-gossip").pipe(
     "Shows a cluster of effect-gossip. It finds the nodes of this machine by itself, and others through --url.\n"
       + "  Exit codes: 0 success, 1 a problem in the cluster, 2 wrong arguments, 3 no node has answered."
   ),
-  Command.withSubcommands([doctor, members, watch, leases, where, propagation, forget, keygen, dashboard, dev]),
+  Command.withSubcommands([
+    doctor,
+    members,
+    watch,
+    leases,
+    where,
+    propagation,
+    map,
+    backup,
+    forget,
+    keygen,
+    dashboard,
+    dev
+  ]),
   Command.withGlobalFlags([Output.Json])
 )
 

@@ -7,3 +7,7 @@ export const between = (minimum: number, maximum: number) =>
     (value) => value >= minimum && value <= maximum,
     () => `Expected a number from ${minimum} to ${maximum}.`
   )
+
+/** A flag without a value, which is off by default. */
+export const switchFlag = (name: string, description: string): Flag.Flag<boolean> =>
+  Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(false))

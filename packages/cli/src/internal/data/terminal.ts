@@ -1,0 +1,42 @@
+/** Writes lines of entries to standard output, and the progress of long work to standard error. */
+import * as Effect from "effect/Effect"
+import type { Scope } from "effect/Scope"
+import * as Escape from "../escape.ts"
+import type { Failure } from "../failure.ts"
+import { problem } from "./lines.ts"
+
+/** Writes lines of JSON unchanged. Only a terminal gets escape sequences, which leave the parsed value as it is. */
+export const printLines = (lines: ReadonlyArray<string>): Effect.Effect<void, Failure> =>
+  lines.length === 0 ? Effect.void : Effect.callback((resume) => {
+    const shown = process.stdout.isTTY ? lines.map(Escape.text) : lines
+    process.stdout.write(`${shown.join("\n")}\n`, (error) => {
+      resume(error ? Effect.fail(problem(`Cannot write the output: ${error.message}.`)) : Effect.void)
+    })
+  })
+
+export const number = (count: number): string => count.toLocaleString("en")
+
+export const entries = (count: number): string => `${number(count)} ${count === 1 ? "entry" : "entries"}`
+
+/**
+ * Returns a function that adds to a count of entries. If standard error is a terminal, it shows that count until the
+ * scope closes.
+ *
+ * @param printsEntries whether the entries go to standard output, where they would mix with the count on one terminal
+ */
+export const showProgress = (
+  verb: string,
+  printsEntries = false
+): Effect.Effect<(count: number) => void, never, Scope> =>
+  Effect.gen(function*() {
+    const isShown = process.stderr.isTTY && !(printsEntries && process.stdout.isTTY)
+    const show = (text: string): void => {
+      if (isShown) process.stderr.write(`\r\u001b[K${text}`)
+    }
+    yield* Effect.addFinalizer(() => Effect.sync(() => show("")))
+    let total = 0
+    return (count: number): void => {
+      total += count
+      show(`${verb} ${entries(total)}…`)
+    }
+  })
