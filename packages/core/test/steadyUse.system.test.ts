@@ -38,7 +38,7 @@ const Server = MemberRpc.layerServer(Calls).pipe(
 
 const useMap = Effect.fnUntraced(function*(round: number) {
   const sessions = yield* Sessions
-  yield* sessions.listen(() => Effect.void)
+  yield* sessions.listen(() => Effect.void, { onCaughtUp: Effect.void })
   // The next expiry of the map alternates between 30 days and 50 ms.
   yield* sessions.set(-1, round)
   yield* sessions.set(round, round, { timeToLive: "50 millis" })
@@ -48,6 +48,9 @@ const useMap = Effect.fnUntraced(function*(round: number) {
   yield* sessions.set(deletedKey, round, { timeToLive: "1 second" })
   const deletion = yield* sessions.delete(deletedKey)
   yield* sessions.awaitStable(deletion, { timeout: "1 hour" })
+  yield* sessions.deleteAll([deletedKey])
+  yield* sessions.getEntry(-1)
+  yield* sessions.keys
 })
 
 const openAndCloseMap = (round: number) => Effect.provide(Game.use((game) => game.set(0, round)), Game.layer)

@@ -12,6 +12,12 @@ export const expectPair = <K, V>(entry: readonly [K, V]): readonly [K, V] => {
   )
 }
 
+/** Throws if the keys of `deleteAll` are a string. `deleteAll("ann")` compiles, and would delete `"a"` and `"n"`. */
+export const expectKeys = <K>(keys: Iterable<K>): Iterable<K> => {
+  if (typeof keys !== "string") return keys
+  throw new TypeError("deleteAll expects a list of keys, but got a string. For one key, use delete")
+}
+
 /**
  * Returns whether the caller has passed options or a name after the last parameter of a function. A number does not
  * count, because `Effect.forEach(messages, topic.publish)` passes an index there.
