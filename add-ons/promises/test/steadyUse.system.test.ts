@@ -22,7 +22,7 @@ const useChannel = async (node: GossipNode, round: number) => {
 const useMap = async (node: GossipNode, round: number) => {
   const sessions = node.map("sessions")
   const request = new AbortController()
-  sessions.subscribe(ignore, { signal: request.signal })
+  sessions.subscribe(ignore, { onCaughtUp: ignore, signal: request.signal })
   node.onMembers(ignore, { signal: request.signal })
   await sessions.set("permanent", round, { timeToLive: 86_400_000 })
   // These calls overlap, so the reads have to wait for the write.
@@ -30,6 +30,7 @@ const useMap = async (node: GossipNode, round: number) => {
   await Promise.all([sessions.set(key, round, { timeToLive: 10 }), sessions.get(key), sessions.entries()])
   // This key is fixed, because a map remembers its last 65,536 deleted keys on purpose.
   await sessions.delete("absent")
+  await Promise.all([sessions.deleteAll(["absent"]), sessions.getEntry(key), sessions.entriesWithPrefix("session")])
   request.abort()
 }
 

@@ -26,6 +26,12 @@ export const expectOptions = <Options extends object>(
   throw invalidOption(`${call} has no option ${unknown.join(" or ")}. Its options are: ${known.join(", ")}`)
 }
 
+/** Throws `InvalidOption` unless the keys of `deleteAll` are a list. A string would count as a list of its characters. */
+export const expectKeys = (keys: Iterable<string>): void => {
+  if (typeof keys === "object" && keys !== null && Symbol.iterator in keys) return
+  throw invalidOption(`deleteAll expects a list of keys, but got the type ${typeof keys}. For one key, use delete`)
+}
+
 /**
  * Throws `InvalidOption` unless the option `signal` is missing or is a signal. A common mistake is to pass the
  * `AbortController` instead of its signal.

@@ -28,6 +28,84 @@ describe("a map", () => {
     expect(await Promise.all([before, after])).toEqual([true, false])
   })
 
+  it.each([
+    ["no schema", undefined],
+    ["an asynchronous schema", z.number().refine(async () => true)]
+  ])("keeps deleteAll and entriesWithPrefix in the order of calls that nobody awaits, with %s", async (_, schema) => {
+    const { a } = await threeNodes({ maps })
+    const flags = a.map("flags", { schema })
+    await flags.set("other", 0)
+
+    flags.set("k/1", 1)
+    flags.deleteAll(new Set(["k/1", "k/2"]))
+    flags.set("k/2", 2)
+    const first = flags.entriesWithPrefix("k/")
+    const keys = ["k/2"]
+    flags.deleteAll(keys)
+    keys[0] = "other"
+
+    expect(await Promise.all([first, flags.keys()])).toEqual([new Map([["k/2", 2]]), ["other"]])
+  })
+
+  it("lets no later write overtake a deleteAll that waits for another key", async () => {
+    const { a } = await threeNodes({ maps })
+    const flags = a.map("flags")
+
+    await Promise.all([flags.set("x", 1), flags.deleteAll(["x", "y"]), flags.set("y", 2)])
+
+    expect(await flags.entries()).toEqual(new Map([["y", 2]]))
+  })
+
+  it("returns an entry with its version and the time that is left", async () => {
+    const { a, b, cluster } = await threeNodes({ maps })
+    const flags = a.map("flags")
+    await flags.set("sale", true, { timeToLive: 10_000 })
+    await cluster.advance(4000)
+
+    const entry = (await flags.getEntry("sale"))!
+    expect(entry.timeToLive).toBeCloseTo(6000, -2)
+    expect(await b.map("flags").getEntry("sale")).toMatchObject({ value: true, version: entry.version })
+
+    await flags.set("sale", true, { timeToLive: Infinity })
+    expect(await flags.getEntry("sale")).toMatchObject({ timeToLive: Infinity })
+    expect(await flags.getEntry("sale")).not.toMatchObject({ version: entry.version })
+    expect(await flags.getEntry("absent")).toBeUndefined()
+  })
+
+  it("calls onCaughtUp after the present entries, and is not ready until that call has finished", async () => {
+    const { a, cluster } = await threeNodes({ maps })
+    await a.map("flags").set("old", true)
+    const node = await cluster.start("d")
+    const swap = Promise.withResolvers<void>()
+    const seen: Array<string> = []
+    const onCaughtUp = () => {
+      seen.push("caught up")
+      return swap.promise
+    }
+
+    node.map("flags").subscribe(({ kind }) => seen.push(kind), { onCaughtUp })
+    await cluster.advance(1000)
+    await a.map("flags").delete("old")
+    await cluster.advance(1000)
+    expect([seen, node.readiness().ready]).toEqual([["Set", "caught up"], false])
+
+    swap.resolve()
+    await cluster.advance(1000)
+    expect([seen, node.readiness().ready]).toEqual([["Set", "caught up", "Deleted"], true])
+  })
+
+  it("refuses a wrong list of keys, a wrong prefix and a wrong onCaughtUp", async () => {
+    const { a } = await threeNodes({ maps })
+    const flags = a.map("flags")
+    await flags.set("a", 1)
+
+    await expect(flags.deleteAll("ann")).rejects.toMatchObject({ code: "InvalidOption" })
+    await expect(flags.deleteAll(["a", 7 as never])).rejects.toMatchObject({ code: "InvalidKey" })
+    await expect(flags.entriesWithPrefix(undefined as never)).rejects.toMatchObject({ code: "InvalidKey" })
+    expect(() => flags.subscribe(() => {}, { onCaughtUp: true as never })).toThrow("onCaughtUp must be a function")
+    expect(await flags.keys()).toEqual(["a"])
+  })
+
   it("reads the earlier value after a write that fails", async () => {
     const { a } = await threeNodes({ maps })
     const flags = a.map("flags", { schema: z.number().refine(async (number) => number > 0) })
@@ -108,6 +186,8 @@ describe("a map", () => {
 
     await expect(flags.get("odd")).rejects.toMatchObject({ code: "UnreadableEntry" })
     await expect(flags.entries()).rejects.toMatchObject({ code: "UnreadableEntry" })
+    await expect(flags.getEntry("odd")).rejects.toMatchObject({ code: "UnreadableEntry" })
+    await expect(flags.entriesWithPrefix("o")).rejects.toMatchObject({ code: "UnreadableEntry" })
     expect(changes).toMatchObject([{ kind: "Unreadable", key: "odd" }])
   })
 
