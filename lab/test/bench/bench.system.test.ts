@@ -28,6 +28,19 @@ describe("pnpm bench", () => {
     assert.isBelow(controlBytesPerNode!, 100)
   })
 
+  it("prefix prints the time of a read for each kind of key, and its verdict, on the last line", () => {
+    const { status, stderr, stdout } = bench("prefix", "--keys", "1000", "--json")
+    assert.include(stdout, "holds", stderr)
+    const { holds, reads } = JSON.parse(stdout.trim().split("\n").at(-1)!) as {
+      readonly holds: boolean
+      readonly reads: ReadonlyArray<{ readonly kind: string; readonly readMicros: number }>
+    }
+    assert.deepStrictEqual(reads.map(({ kind }) => kind), ["tuples", "strings"])
+    // a noisy machine can miss the target, so the status only has to agree with the verdict
+    assert.strictEqual(holds, reads.every(({ readMicros }) => readMicros <= 50))
+    assert.strictEqual(status, holds ? 0 : 1, stderr)
+  })
+
   it("exits with 1 if a target is missed, and still prints the figures", () => {
     // With two nodes in each zone, a gateway can save only half of the bytes. The simulation is deterministic.
     const { output, status, stdout } = bench("zones", "--nodes", "2", "--json")

@@ -34,6 +34,8 @@ const search = (length: number, isBefore: (index: number) => boolean): number =>
 export class PrefixIndex<Entry extends Indexed> {
   /** No chunk is empty. */
   readonly #chunks: Array<Array<Entry>> = []
+  /** The keys that separate the chunks: `#bounds[i]` is above the keys of chunk `i`, and not above those of the next one. */
+  readonly #bounds: Array<string> = []
   /** The entries from before the index that it has not sorted yet. Some may have been deleted or added since. */
   readonly #unsorted: Array<Entry>
 
@@ -48,7 +50,10 @@ export class PrefixIndex<Entry extends Indexed> {
     if (chunk[index] === entry) return
     chunk.splice(index, 0, entry)
     if (chunk.length === 1) this.#chunks.push(chunk)
-    if (chunk.length > maxChunkSize) this.#chunks.splice(at + 1, 0, chunk.splice(maxChunkSize / 2))
+    if (chunk.length <= maxChunkSize) return
+    const upperHalf = chunk.splice(maxChunkSize / 2)
+    this.#chunks.splice(at + 1, 0, upperHalf)
+    this.#bounds.splice(at, 0, upperHalf[0]!.encodedKey)
   }
 
   delete(entry: Entry): void {
@@ -56,7 +61,9 @@ export class PrefixIndex<Entry extends Indexed> {
     const { at, chunk, index } = this.#locate(entry.encodedKey)
     if (chunk[index] !== entry) return
     chunk.splice(index, 1)
-    if (chunk.length === 0) this.#chunks.splice(at, 1)
+    if (chunk.length > 0) return
+    this.#chunks.splice(at, 1)
+    this.#bounds.splice(Math.max(0, at - 1), 1)
   }
 
   /** Returns the entries with a prefix. A new index first sorts one slice in each call, and returns `Sorting`. */
@@ -84,12 +91,10 @@ export class PrefixIndex<Entry extends Indexed> {
     }
   }
 
-  /** Returns the place of the first entry that is not before `key`, or the end of the last chunk. */
+  /** Returns the chunk to which a key belongs, and the index of its first entry that is not before that key. */
   #locate(key: string): { readonly at: number; readonly chunk: Array<Entry>; readonly index: number } {
-    const chunks = this.#chunks
-    const isBefore = (entry: Entry): boolean => compareKeys(entry.encodedKey, key) < 0
-    const at = search(chunks.length - 1, (index) => isBefore(chunks[index]!.at(-1)!))
-    const chunk = chunks[at] ?? []
-    return { at, chunk, index: search(chunk.length, (index) => isBefore(chunk[index]!)) }
+    const at = search(this.#bounds.length, (index) => compareKeys(this.#bounds[index]!, key) <= 0)
+    const chunk = this.#chunks[at] ?? []
+    return { at, chunk, index: search(chunk.length, (index) => compareKeys(chunk[index]!.encodedKey, key) < 0) }
   }
 }
