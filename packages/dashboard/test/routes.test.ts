@@ -22,7 +22,7 @@ const Node = Gossip.layer({ name: "n1" }).pipe(
 const listRoutes = Effect.fnUntraced(function*<E, R>(layer: Layer.Layer<never, E, R>) {
   const router = yield* HttpRouter.make
   const added: Array<string> = []
-  const record = (line: string) => Effect.sync(() => void added.push(line))
+  const record = (line: string) => Effect.sync(() => added.push(line))
   const recorder = (prefix: string): HttpRouter.HttpRouter => ({
     ...router,
     prefixed: (more) => recorder(prefix + more),

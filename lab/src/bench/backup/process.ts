@@ -31,10 +31,11 @@ const tick = (): void => {
 const program = Effect.gen(function*() {
   const routes = yield* Routes
   yield* routes.awaitSynced
+  const runSync = Effect.runSyncWith(yield* Effect.context())
   setInterval(tick, tickMillis).unref()
   process.on("message", () => {
     tick()
-    const report: Report = { ...longest, entries: Effect.runSync(routes.size) }
+    const report: Report = { ...longest, entries: runSync(routes.size) }
     longest = { pauseMillis: 0, busyMillis: 0 }
     process.send!(report)
   })
