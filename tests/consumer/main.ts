@@ -4,12 +4,13 @@
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Console, Effect, FileSystem } from "effect"
+import { Console, Effect, Fiber, FileSystem } from "effect"
 import * as Assert from "node:assert/strict"
 import * as Path from "node:path"
 import { findFiles, hasAddOns } from "../support/layout.ts"
 import { root, run } from "../support/processes.ts"
 import { ignoreShellVariables } from "../support/shellVariables.ts"
+import * as Backup from "./backup/check.ts"
 import * as Bundle from "./bundle.ts"
 import * as Cluster from "./cluster.ts"
 import * as Command from "./command.ts"
@@ -92,12 +93,15 @@ const program = Effect.gen(function*() {
     ForgedCertificates.check(library.folder, runtimes)
   )
   yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
+  // The backup runs beside the next steps, which leave a core idle.
+  const backup = yield* Effect.forkScoped(step("restored a backup of three processes", Backup.check(tools.folder)))
   yield* step("tsx ran a program in a CommonJS project", CommonJs.check(library.folder))
   yield* step("each dynamic import worked in that project", DynamicImports.check(library.folder))
   yield* step("bundled a program with esbuild, and ran the bundle", Bundle.checkRecipe(library.folder))
   yield* step("a bundle without require named the remedy", Bundle.checkWithoutRequire(library.folder))
   yield* step("ran the steps of the guide's Dockerfile", Bundle.checkDockerfile(tools.folder))
   yield* checkWithPnpm(pnpm, mainReadme.programs.get("main.ts")!)
+  yield* Fiber.join(backup)
 })
 
 program.pipe(

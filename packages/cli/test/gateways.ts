@@ -36,7 +36,12 @@ export interface Machine {
 export const parseLines = (text: string): Array<Record<string, unknown>> =>
   text.split("\n").filter((line) => line !== "").map((line) => JSON.parse(line))
 
-export const makeMachine = (program = Path.join(import.meta.dirname, "fixtures/gateway.ts")): Machine => {
+export const gatewayProgram: string = Path.join(import.meta.dirname, "fixtures/gateway.ts")
+
+export const makeMachine = (
+  program = gatewayProgram,
+  command = Path.join(import.meta.dirname, "../src/internal/main.ts")
+): Machine => {
   const folder = Fs.mkdtempSync(Path.join(Os.tmpdir(), "gw-"))
   const all: Array<Running> = []
   onTestFinished(async () => {
@@ -87,8 +92,7 @@ export const makeMachine = (program = Path.join(import.meta.dirname, "fixtures/g
     return { ...running, order }
   }
 
-  const spawnCommand: Machine["spawnCommand"] = (...args) =>
-    spawnNode([Path.join(import.meta.dirname, "../src/internal/main.ts"), ...args])
+  const spawnCommand: Machine["spawnCommand"] = (...args) => spawnNode([command, ...args])
 
   const run: Machine["run"] = async (...args) => {
     const { code, err, out } = spawnCommand(...args)
