@@ -33,6 +33,9 @@ export interface Machine {
   readonly succeed: (...args: ReadonlyArray<string>) => Promise<string>
 }
 
+/** With these variables, a node takes a frozen member for alive during a whole test. */
+export const patient: Record<string, string> = { PROBE_INTERVAL: "1 minute" }
+
 export const parseLines = (text: string): Array<Record<string, unknown>> =>
   text.split("\n").filter((line) => line !== "").map((line) => JSON.parse(line))
 
@@ -57,6 +60,7 @@ export const makeMachine = (
         PATH: process.env.PATH,
         HOME: folder,
         NO_COLOR: "1",
+        NODE_COMPILE_CACHE: Path.join(Os.tmpdir(), "effect-gossip-compile-cache"),
         GOSSIP_LOCAL_DIRECTORY: Path.join(folder, "l"),
         ...env
       }

@@ -2,7 +2,7 @@ import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { describe, expect, it } from "vitest"
 import { backUpAndRestore, sorted } from "../../backupScenario.ts"
-import { makeMachine, parseLines } from "../../gateways.ts"
+import { makeMachine, parseLines, patient } from "../../gateways.ts"
 
 /** Version 1 of the format. It must stay readable, so never change this file. */
 const version1 = Path.join(import.meta.dirname, "../../fixtures/backup.v1.jsonl")
@@ -12,15 +12,21 @@ describe("backup", { timeout: 240_000 }, () => {
     await backUpAndRestore(makeMachine())
   })
 
-  it("replaces no file, leaves none behind if a member is silent, and warns of a dead member", async () => {
-    const { path, run, start, succeed } = makeMachine()
-    const [, second] = [await start(), await start({ GOSSIP_NAME: "second" })]
+  it("replaces no file, and leaves none behind if a member is silent", async () => {
+    const { path, run, start } = makeMachine()
+    const [, second] = [await start(patient), await start(patient)]
     Fs.mkdirSync(path("out"))
     Fs.writeFileSync(path("out/old"), "old")
     expect(await run("backup", "out/old")).toMatchObject({ code: 1, err: expect.stringContaining("exists") })
     second.child.kill("SIGSTOP")
-    expect(await run("backup", "out/new", "--timeout", "500ms")).toMatchObject({ code: 1 })
+    const silent = await run("backup", "out/new", "--timeout", "5")
+    expect(silent).toMatchObject({ code: 1, err: expect.stringContaining("did not answer") })
     expect(Fs.readdirSync(path("out"))).toEqual(["old"])
+  })
+
+  it("warns of a dead member", async () => {
+    const { run, start, succeed } = makeMachine()
+    const [, second] = [await start(), await start({ GOSSIP_NAME: "second" })]
     second.child.kill("SIGKILL")
     await expect.poll(() => succeed("members", "--all"), { timeout: 60_000 }).toMatch(/dead/i)
     const { code, err, out } = await run("backup", "-")

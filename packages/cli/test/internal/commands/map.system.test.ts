@@ -1,6 +1,6 @@
 import * as Fs from "node:fs"
 import { describe, expect, it } from "vitest"
-import { makeMachine, parseLines } from "../../gateways.ts"
+import { makeMachine, parseLines, patient } from "../../gateways.ts"
 
 const ban = (key: string, value: unknown = { why: "spam" }, fields: object = {}): string =>
   JSON.stringify({ map: "gw/Bans", key, value, ...fields })
@@ -43,9 +43,9 @@ describe("map", { timeout: 120_000 }, () => {
 
   it("fails a write that a frozen member has not got", async () => {
     const { run, start } = makeMachine()
-    const [, frozen] = [await start(), await start()]
+    const [, frozen] = [await start(patient), await start(patient)]
     frozen.child.kill("SIGSTOP")
-    const { code, err } = await run("map", "set", "gw/Notes", "a", "1", "--timeout", "1")
+    const { code, err } = await run("map", "set", "gw/Notes", "a", "1", "--timeout", "5")
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("not stable") })
   })
 
