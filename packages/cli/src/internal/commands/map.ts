@@ -59,7 +59,11 @@ const get = Command.make(
   Effect.fnUntraced(function*({ key, name, ...flags }) {
     const node = yield* LocalNodes.findNode(flags, name)
     const found: Array<string> = []
-    yield* LocalNodes.ask(node, { _tag: "Get", name, key }, (lines) => Effect.sync(() => void found.push(...lines)))
+    yield* LocalNodes.ask(
+      node,
+      { _tag: "Get", name, key },
+      (lines) => Effect.asVoid(Effect.sync(() => found.push(...lines)))
+    )
     if (found[0] === undefined) return yield* problem(`${name} has no key ${key}.`)
     yield* printLines((yield* Output.Json) ? found : [JSON.stringify(parseLine(found[0]).value)])
   }, Output.reportFailure)

@@ -1,5 +1,5 @@
 /** The command `map import`. It reads its file twice: first the nodes check all lines, and then they write them. */
-import { DataRequests } from "@effect-gossip/core/internal"
+import type { DataRequests } from "@effect-gossip/core/internal"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"

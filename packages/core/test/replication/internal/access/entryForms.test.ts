@@ -2,6 +2,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Random, Result } from "effect"
 import * as Cbor from "../../../../src/internal/encoding/cbor.ts"
 import { makeForm } from "../../../../src/replication/internal/access/entryForms.ts"
+import { dateOf } from "../../../../src/replication/internal/access/taggedJson.ts"
 
 const leaves: ReadonlyArray<unknown> = [
   ...[undefined, null, true, 0, -0, 0.1, NaN, Infinity, -Infinity, 2 ** 53, -1e300, 5n, -(2n ** 70n)],
@@ -10,9 +11,9 @@ const leaves: ReadonlyArray<unknown> = [
     "5",
     "\u0000\n\u2028😀",
     "$date",
-    new Date(1001),
-    new Date(-8.64e15),
-    new Date(8.64e15),
+    dateOf(1001),
+    dateOf(-8.64e15),
+    dateOf(8.64e15),
     Uint8Array.of(0, 255)
   ]
 ]
