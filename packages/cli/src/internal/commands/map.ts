@@ -33,7 +33,7 @@ const list = Command.make(
   LocalNodes.flags,
   Effect.fnUntraced(function*(flags) {
     const cluster = yield* LocalNodes.findCluster(flags)
-    const copies = cluster.overview.reports.flatMap(({ document }) => document.collections)
+    const copies = cluster.overview.reports.flatMap(({ document }) => LocalNodes.collectionsOf(document))
     const maps = LocalNodes.allNames(cluster).map((name) => {
       const ofName = copies.filter((copy) => copy.name === name)
       const { keys, kind } = ofName.find(({ isSynced }) => isSynced) ?? ofName[0]!
