@@ -74,6 +74,13 @@ export const backup = Command.make(
         const error = `${listNames(silent)} did not answer, and may have a map that the backup would lack.`
         return yield* problem(error, "Check the cluster with \"effect-gossip doctor\", and repeat the backup.")
       }
+      const cutOff = cluster.overview.reports.find(({ document }) => document.omitted?.["collections"] !== undefined)
+      if (cutOff !== undefined) {
+        const { collections, name } = cutOff.document
+        const error =
+          `${name} has more than ${collections.length} collections, and its status does not list the others.`
+        return yield* problem(error, "Back up a copy of its folder instead.")
+      }
       const sources = yield* Effect.forEach(
         LocalNodes.allNames(cluster),
         (name) => Effect.map(LocalNodes.nodeWith(cluster, name), (node) => ({ name, node }))
