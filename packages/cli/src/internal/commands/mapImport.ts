@@ -118,9 +118,8 @@ const runPass = Effect.fnUntraced(function*(
     }
   })
 
-  const lineCount = yield* DataFile.forEachItems(path, onItems)
+  yield* DataFile.forEachItems(path, onItems)
   yield* Effect.forEach([...batches.values()], send, { discard: true })
-  return lineCount
 }, Effect.scoped)
 
 /** Returns the reason for which nothing may be written, if there is one. */
@@ -187,8 +186,7 @@ export const mapImport = Command.make(
       const path = yield* DataFile.makeRereadable(file)
       const cluster = yield* LocalNodes.findCluster(options)
       const check = makePass()
-      const lineCount = yield* runPass(cluster, path, options, { isCheck: true, pass: check })
-      if (lineCount === 0) return yield* problem("The file has no entries.", "Check the command that has made it.")
+      yield* runPass(cluster, path, options, { isCheck: true, pass: check })
       const obstacle = findObstacle(check, options)
       if (obstacle !== undefined) return yield* obstacle
       const skipped = [...check.skipped]

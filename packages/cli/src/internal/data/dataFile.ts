@@ -66,7 +66,7 @@ const readLine = (json: unknown): Item["line"] => {
   return Result.mapError(line, ({ message }) => message.replaceAll(/\s+/g, " "))
 }
 
-/** Passes the entries of a file to `onItems`, chunk by chunk. Fails if a backup is incomplete, or has a newer format. */
+/** Passes the entries of a file to `onItems`, chunk by chunk. Fails if an export is empty, or if a backup is incomplete or has a newer format. */
 export const forEachItems = Effect.fnUntraced(function*<R>(
   path: string,
   onItems: (items: ReadonlyArray<Item>, isBackup: boolean) => Effect.Effect<void, Failure, R>
@@ -111,5 +111,5 @@ export const forEachItems = Effect.fnUntraced(function*<R>(
     const cause = expectedCount === undefined ? "it lacks its last line" : `it has ${count} of ${expectedCount} entries`
     return yield* problem(`The backup is incomplete: ${cause}.`, "Use a complete copy of the file.")
   }
-  return count
+  if (!isBackup && count === 0) return yield* problem("The file has no entries.", "Check the command that has made it.")
 }, Effect.scoped)
