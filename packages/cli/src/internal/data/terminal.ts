@@ -1,16 +1,24 @@
 /** Writes lines of entries to standard output, and the progress of long work to standard error. */
 import * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
+import { fstatSync, writeFileSync } from "node:fs"
 import * as Escape from "../escape.ts"
 import type { Failure } from "../failure.ts"
 import { problem } from "./lines.ts"
 
+const cannotWrite = ({ message }: Error): Failure => problem(`Cannot write the output: ${message}.`)
+
 /** Writes lines of JSON unchanged. Only a terminal gets escape sequences, which leave the parsed value as it is. */
 export const printLines = (lines: ReadonlyArray<string>): Effect.Effect<void, Failure> =>
-  lines.length === 0 ? Effect.void : Effect.callback((resume) => {
-    const shown = process.stdout.isTTY ? lines.map(Escape.text) : lines
-    process.stdout.write(`${shown.join("\n")}\n`, (error) => {
-      resume(error ? Effect.fail(problem(`Cannot write the output: ${error.message}.`)) : Effect.void)
+  lines.length === 0 ? Effect.void : Effect.suspend(() => {
+    const { stdout } = process
+    const text = `${(stdout.isTTY ? lines.map(Escape.text) : lines).join("\n")}\n`
+    // If only a part of the text fits on the disk, `stdout.write` drops the rest and reports no error.
+    if (fstatSync(stdout.fd).isFile()) {
+      return Effect.try({ try: () => writeFileSync(stdout.fd, text), catch: (error) => cannotWrite(error as Error) })
+    }
+    return Effect.callback<void, Failure>((resume) => {
+      stdout.write(text, (error) => resume(error ? Effect.fail(cannotWrite(error)) : Effect.void))
     })
   })
 
