@@ -8,17 +8,28 @@ import type { OpenCollection } from "../openCollection.ts"
 import { type Handle, orRefuse, refuse } from "./access.ts"
 import { type Line, nothing, type RequestOf } from "./requests.ts"
 
-export const make = (
-  collection: OpenCollection,
-  states: States<State<unknown>>,
-  currentState: () => State<unknown>
-): Handle => {
+export interface Parts {
+  readonly collection: OpenCollection
+  readonly states: States<State<unknown>>
+  readonly maxValueSize: number
+  readonly currentState: () => State<unknown>
+  /** Returns the reason if the node's schemas reject a value of the state. */
+  readonly findValueProblem: (state: State<unknown>) => string | undefined
+}
+
+export const make = ({ collection, currentState, findValueProblem, maxValueSize, states }: Parts): Handle => {
   const { name } = collection.handle
 
-  const read = (line: Line): Result.Result<State<unknown>, string> => {
+  const read = (line: Line, isBackup: boolean): Result.Result<State<unknown>, string> => {
     if (!("crdt" in line)) return Result.fail(`${name} is a CRDT, and not a map`)
     const state = Result.getOrUndefined(Result.map(Base64.decode(line.state), states.decode))
     if (state === undefined) return Result.fail(`the state is damaged, or belongs to another type of CRDT than ${name}`)
+    const problem = isBackup || line.unreadable ? undefined : findValueProblem(state)
+    if (problem !== undefined) return Result.fail(`a value is invalid: ${problem}`)
+    const size = states.sizeOf(states.merge(currentState(), state))
+    if (size > maxValueSize && size >= states.sizeOf(currentState())) {
+      return Result.fail(`the merged state has more than maxValueSize, ${maxValueSize} bytes`)
+    }
     if (!states.mayLoseWrites(currentState(), state)) return Result.succeed(state)
     return Result.fail(
       `${name} has retired the processes that wrote this state, so a merge could drop their writes. If the CRDT has ` +
@@ -26,8 +37,8 @@ export const make = (
     )
   }
 
-  const importLines = Effect.fnUntraced(function*({ isCheck, lines }: RequestOf<"Import">) {
-    const results = lines.map(read)
+  const importLines = Effect.fnUntraced(function*({ isBackup, isCheck, lines }: RequestOf<"Import">) {
+    const results = lines.map((line) => read(line, isBackup))
     const problems = results.flatMap((result, index) =>
       Result.isFailure(result) ? [{ index, problem: result.failure }] : []
     )
@@ -43,6 +54,8 @@ export const make = (
     if (request._tag !== "Export") return refuse(`${name} is a CRDT, which has no keys`)
     const bytes = states.encode(currentState())
     if (bytes === undefined) return refuse(`the state of ${name} is too large`)
-    return Effect.as(send([{ crdt: name, state: Base64.encode(bytes) }]), { outcome: nothing })
+    const line = { crdt: name, state: Base64.encode(bytes) }
+    const unreadable = findValueProblem(currentState()) !== undefined
+    return Effect.as(send([unreadable ? { ...line, unreadable } : line]), { outcome: nothing })
   }
 }

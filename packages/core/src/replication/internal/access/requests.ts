@@ -25,7 +25,11 @@ export const MapLine = Schema.Struct({
 export type MapLine = typeof MapLine.Type
 
 /** The state of a CRDT, in base64 of the encoding that its store has. */
-export const CrdtLine = Schema.Struct({ crdt: Schema.String, state: Schema.String })
+export const CrdtLine = Schema.Struct({
+  crdt: Schema.String,
+  state: Schema.String,
+  unreadable: MapLine.fields.unreadable
+})
 export type CrdtLine = typeof CrdtLine.Type
 
 export type Line = MapLine | CrdtLine
