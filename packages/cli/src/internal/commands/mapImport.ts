@@ -10,7 +10,7 @@ import * as DataFile from "../data/dataFile.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
 import * as Prefix from "../data/prefix.ts"
-import { entries, number, showProgress } from "../data/terminal.ts"
+import { entries, eraseProgress, number, showProgress } from "../data/terminal.ts"
 import { Failure } from "../failure.ts"
 import { switchFlag } from "../flags.ts"
 import { count, listNames } from "../layout.ts"
@@ -80,7 +80,8 @@ const runPass = Effect.fnUntraced(function*(
 
   const reportBadLine = (line: number, cause: string) => {
     pass.badLines++
-    return Output.note({ line, problem: cause }, (bad) => [`line ${bad.line}: ${bad.problem}`])
+    const note = Output.note({ line, problem: cause }, (bad) => [`line ${bad.line}: ${bad.problem}`])
+    return Effect.andThen(eraseProgress, note)
   }
 
   const send = Effect.fnUntraced(function*({ isBackup, lines, name, numbers }: Batch) {

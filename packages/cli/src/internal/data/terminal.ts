@@ -26,6 +26,11 @@ export const number = (count: number): string => count.toLocaleString("en")
 
 export const entries = (count: number): string => `${number(count)} ${count === 1 ? "entry" : "entries"}`
 
+/** Erases the count of `showProgress`, so that a message can take its line. */
+export const eraseProgress: Effect.Effect<void> = Effect.sync(() => {
+  if (process.stderr.isTTY) process.stderr.write("\r\u001b[K")
+})
+
 /**
  * Returns a function that adds to a count of entries. If standard error is a terminal, it shows that count until the
  * scope closes.
