@@ -59,6 +59,13 @@ describe("entriesWithPrefix", () => {
       [["b", "x"]],
       [["a", 1]]
     ],
+    [
+      "tuples that encode an element differently",
+      Union([Tuple([Literal("a"), Schema.FiniteFromString]), Tuple([Literal("b"), Int])]),
+      ["b", 5],
+      [["b", 5]],
+      [["a", 5]]
+    ],
     ["mixed keys, for a string", Union([Text, Int, Tuple([Text])]), "", ["", "a"], [1, ["a"]]],
     ["mixed keys, for a tuple", Union([Text, Int, Tuple([Text])]), [], [["a"]], [1, "aa"]]
   ]
@@ -80,6 +87,12 @@ describe("entriesWithPrefix", () => {
     ["too many elements", Tuple([Text]), ["a", "b"], "only 1 elements"],
     ["a wrong element", Tuple([Text, Int]), ["a", "b"], "element 1"],
     ["undefined at the end", Tuple([Text, Schema.optional(Int)]), ["a", undefined], "must not end with undefined"],
+    [
+      "a prefix with two encodings",
+      Union([Tuple([Schema.FiniteFromString, Text]), Tuple([Int, Int])]),
+      [5],
+      "several tuples"
+    ],
     ["half a character", Text, "😀".slice(0, 1), "surrogate"],
     ["a struct", Schema.Struct({ a: Text }), { a: "a" }, "only a string or a tuple"],
     ["a transformed key", Schema.StringFromBase64, "a", "transform"]
