@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import * as Result from "effect/Result"
+import { retiredBelow } from "../../../crdt/causalContext.ts"
 import type { State } from "../../../crdt/state.ts"
 import type { States } from "../../../crdt/states.ts"
 import type { OpenCollection } from "../openCollection.ts"
@@ -17,20 +18,32 @@ export interface Parts {
   readonly findValueProblem: (state: State<unknown>) => string | undefined
 }
 
+/**
+ * Returns whether two clusters have retired overlapping ranges of incarnations. A merge can then drop the writes of one of
+ * them. `mayLoseWrites` misses this case, because it assumes that the later retirement includes the earlier one.
+ */
+const haveRivalRetirements = ({ context: a }: State<unknown>, { context: b }: State<unknown>): boolean => {
+  const startOfA = a.retired[0] ?? Infinity
+  const startOfB = b.retired[0] ?? Infinity
+  return startOfA !== startOfB && startOfA < retiredBelow(b) && startOfB < retiredBelow(a)
+}
+
 export const make = ({ collection, currentState, findValueProblem, maxValueSize, states }: Parts): Handle => {
   const { name } = collection.handle
 
-  const read = (line: Line, isBackup: boolean): Result.Result<State<unknown>, string> => {
+  /** Returns `current`, merged with the state of a line. */
+  const mergeLine = (current: State<unknown>, line: Line, isBackup: boolean): Result.Result<State<unknown>, string> => {
     if (!("crdt" in line)) return Result.fail(`${name} is a CRDT, and not a map`)
     const state = Result.getOrUndefined(Result.map(Base64.decode(line.state), states.decode))
     if (state === undefined) return Result.fail(`the state is damaged, or belongs to another type of CRDT than ${name}`)
     const problem = isBackup || line.unreadable ? undefined : findValueProblem(state)
     if (problem !== undefined) return Result.fail(`a value is invalid: ${problem}`)
-    const size = states.sizeOf(states.merge(currentState(), state))
-    if (size > maxValueSize && size >= states.sizeOf(currentState())) {
+    const merged = states.merge(current, state)
+    const size = states.sizeOf(merged)
+    if (size > maxValueSize && size >= states.sizeOf(current)) {
       return Result.fail(`the merged state has more than maxValueSize, ${maxValueSize} bytes`)
     }
-    if (!states.mayLoseWrites(currentState(), state)) return Result.succeed(state)
+    if (!states.mayLoseWrites(current, state) && !haveRivalRetirements(current, state)) return Result.succeed(merged)
     return Result.fail(
       `${name} has retired the processes that wrote this state, so a merge could drop their writes. If the CRDT has ` +
         `existed since the export, it has them: add --skip ${name}. Otherwise import into a cluster where it is still empty`
@@ -38,14 +51,16 @@ export const make = ({ collection, currentState, findValueProblem, maxValueSize,
   }
 
   const importLines = Effect.fnUntraced(function*({ isBackup, isCheck, lines }: RequestOf<"Import">) {
-    const results = lines.map((line) => read(line, isBackup))
-    const problems = results.flatMap((result, index) =>
-      Result.isFailure(result) ? [{ index, problem: result.failure }] : []
-    )
+    let imported = currentState()
+    const problems: Array<{ readonly index: number; readonly problem: string }> = []
+    for (const [index, line] of lines.entries()) {
+      const merged = mergeLine(imported, line, isBackup)
+      if (Result.isSuccess(merged)) imported = merged.success
+      else problems.push({ index, problem: merged.failure })
+    }
     const outcome = { ...nothing, merged: lines.length, problems }
     if (isCheck) return { outcome }
     if (problems.length > 0) return yield* refuse(problems[0]!.problem)
-    const imported = results.map(Result.getOrThrow).reduce(states.merge, currentState())
     return { outcome, version: yield* orRefuse(collection.update(() => imported)) }
   })
 
