@@ -62,8 +62,8 @@ export const readTlsOptions = Effect.fnUntraced(function*(
   const usesTls = mode !== "" && mode !== "disable"
   if (!usesTls || (!hasAuthority && !hasIdentity)) return undefined
 
-  // Import the module only now, so that other nodes start faster.
-  const tls = yield* Effect.promise(() => import("node:tls"))
+  // oxlint-disable-next-line no-restricted-globals -- a static import would slow the start of all other nodes
+  const tls = process.getBuiltinModule("node:tls")
   let options: Tls.ConnectionOptions = {}
   if (hasAuthority) {
     const ca = yield* read("sslrootcert", get("sslrootcert"))
