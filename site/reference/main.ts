@@ -19,8 +19,8 @@ const out = path.join(root, "site/build/reference")
 const defaultCategory = "other"
 
 /**
- * The part of `Readiness` that a build needs, the content of opaque services and CRDTs, and a type that only words the
- * errors of the compiler.
+ * The part of `Readiness` that a build needs, the content of opaque services and CRDTs, a type that only words the
+ * errors of the compiler, and two results of `AddOn.Variables` that only word the errors of a start.
  */
 const unlisted = [
   "applicationBuild.ts:Conditions",
@@ -28,7 +28,9 @@ const unlisted = [
   "dotStore.ts:Entry",
   "dotStore.ts:Child",
   "codec.ts:Unreadable",
-  "synchronous.ts:Finished"
+  "synchronous.ts:Finished",
+  "deployment.ts:Deployment",
+  "variables.ts:Change"
 ]
 
 const app = await Application.bootstrapWithPlugins({
