@@ -1,4 +1,4 @@
-/** What `pnpm bench backup` and its processes have in common. */
+/** The definitions that `pnpm bench backup` shares with its processes. */
 
 export const mapName = "bench/Routes"
 

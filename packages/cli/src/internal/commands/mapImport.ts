@@ -41,7 +41,7 @@ interface Batch {
 const counters = ["added", "overwritten", "kept", "expired", "merged"] as const
 type Totals = Record<typeof counters[number], number>
 
-/** What one pass over the file has found. */
+/** The findings of one pass over the file. */
 interface Pass {
   readonly totals: Totals
   /** For each name, the node that has got its lines, the number of new keys, and the room for them. */
