@@ -1,0 +1,168 @@
+/** The reading operations of a `ReplicatedMap`. */
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Hex from "effect/encoding/Hex"
+import * as Formatter from "effect/Formatter"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import { type KeyLocks } from "../../../internal/application/keyLocks.ts"
+import { fromBinaryString, toBinaryString } from "../../../internal/encoding/bytes.ts"
+import { type prefixEncoder } from "../../../internal/encoding/keyPrefix.ts"
+import { type Binary, shorten } from "../../../internal/encoding/valueCodec.ts"
+import { unreadableData } from "../../../internal/reporting/unreadableDataProblem.ts"
+import { type LocalNode } from "../../../node/LocalNode.ts"
+import { fail, InvalidKey, type ReplicationError, UnreadableEntry } from "../../errors.ts"
+import type { KeyEvent } from "../collection/changedKeys.ts"
+import { type MapOptions } from "../collection/options.ts"
+import type { Entry, Version } from "../model.ts"
+import type { OpenCollection } from "../openCollection.ts"
+import type { Change, EntryDetails, Prefix, Unreadable } from "./model.ts"
+
+/** An entry that is not a tombstone. */
+type Present = Entry & { readonly value: Uint8Array; readonly version: Version }
+
+/** Number of entries to decode before other fibers can run, which takes a few milliseconds. */
+export const yieldAfter = 256
+
+/** The services and settings that the reading and the writing functions of a map share. */
+export interface MapParts<K, V> {
+  readonly id: string
+  readonly node: LocalNode["Service"]
+  readonly settings: typeof MapOptions.Type
+  readonly keys: Binary<K>
+  /** Also handles the keys that only an older, less strict schema has accepted. */
+  readonly formerKeys: Binary<K>
+  readonly encodePrefix: ReturnType<typeof prefixEncoder>
+  readonly values: Binary<V>
+  /** Lets only one write to each key run at a time. */
+  readonly locks: KeyLocks
+  /** The keys of the unreadable entries that the node has logged. A key leaves this set when its entry changes or expires. */
+  readonly reported: Set<string>
+  readonly collection: OpenCollection
+}
+
+/** Returns the functions that find entries, decode them, and report those that cannot be read. */
+export const makeReader = <K, V>(
+  { collection, encodePrefix, formerKeys, id, keys, node, reported, values }: MapParts<K, V>
+) => {
+  /** Encodes when it is called, and not when its effect runs. So call it inside `Effect.suspend` or a generator. */
+  const encodeKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> => {
+    const bytes = keys.encode(key)
+    if (Result.isSuccess(bytes)) return Effect.succeed(bytes.success)
+    return fail(new InvalidKey({ collection: id, problem: bytes.failure }))
+  }
+
+  const find = (key: Uint8Array): Present | undefined => {
+    const entry = collection.handle.read(key)
+    return entry?.value === undefined ? undefined : entry as Present
+  }
+
+  /** Describes a key for a message: as text if possible, and otherwise as bytes. */
+  const keyText = (bytes: Uint8Array): string => {
+    const key = Result.orElse(keys.decode(bytes), () => formerKeys.decode(bytes))
+    return Result.isSuccess(key)
+      ? shorten(Formatter.format(key.success), 100)
+      : `the bytes ${shorten(Hex.encode(bytes), 64)}`
+  }
+  const unreadable = (key: Uint8Array, problem: string) =>
+    new UnreadableEntry({ collection: id, key: keyText(key), problem })
+
+  /** Logs and counts an unreadable entry, but only once for each version of the entry. */
+  const report = <A>(entry: Pick<Entry, "key">, result: Result.Result<A, string>): Result.Result<A, string> => {
+    if (Result.isFailure(result) && !reported.has(toBinaryString(entry.key))) {
+      reported.add(toBinaryString(entry.key))
+      node.drop("InvalidEntry")
+      node.warn(
+        `UnreadableEntry ${id}`,
+        unreadable(entry.key, result.failure).message,
+        unreadableData(id, `the schema of ${id} cannot read an entry`)
+      )
+    }
+    return result
+  }
+
+  const valueOf = (entry: Present | undefined): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> => {
+    if (entry === undefined) return Effect.succeedNone
+    const value = report(entry, values.decode(entry.value))
+    return Result.isSuccess(value)
+      ? Effect.succeedSome(value.success)
+      : fail(unreadable(entry.key, value.failure))
+  }
+
+  const toChange = (entry: Present): Extract<Change<K, V>, { readonly version: Version }> => {
+    const key = keys.decode(entry.key)
+    const value = report(entry, Result.andThen(key, () => values.decode(entry.value)))
+    const { version } = entry
+    if (Result.isFailure(key)) {
+      // Name the key here too, because the log combines the warnings of a map, and so shows only some of the keys.
+      const problem = `the key ${keyText(entry.key)}: ${key.failure}`
+      return { _tag: "Unreadable", key: Option.none(), version, problem }
+    }
+    return Result.isSuccess(value)
+      ? { _tag: "Set", key: key.success, value: value.success, version }
+      : { _tag: "Unreadable", key: Option.some(key.success), version, problem: value.failure }
+  }
+
+  const readEvents = (events: ReadonlyArray<KeyEvent>): ReadonlyArray<Change<K, V>> =>
+    events.flatMap((event): ReadonlyArray<Change<K, V>> => {
+      if (event._tag === "Lagged") return [event]
+      const entry = find(event.key)
+      if (entry !== undefined) return [toChange(entry)]
+      return Result.match(keys.decode(event.key), {
+        // skip the event if the key cannot be read, because `Deleted` must contain the key
+        onFailure: () => [],
+        onSuccess: (key) => [{ _tag: "Deleted", key }]
+      })
+    })
+
+  const readAll = (entries: () => Iterable<Entry>) =>
+    Effect.gen(function*() {
+      const all: Array<readonly [K, V] | Unreadable<K>> = []
+      for (const entry of Array.from(entries())) {
+        if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
+        const change = toChange(entry as Present)
+        all.push(change._tag === "Set" ? [change.key, change.value] : change)
+      }
+      return all
+    })
+
+  const readEncodedPrefix = (prefix: string): ReturnType<typeof readAll> => {
+    const found = collection.handle.entriesWithPrefix(prefix)
+    // Yield instead of sleeping, because a timer would never fire under `TestClock`.
+    return found === "Sorting" ? Effect.flatMap(Effect.yieldNow, () => readEncodedPrefix(prefix)) : readAll(() => found)
+  }
+
+  const readPrefix = (prefix: Prefix<K>) =>
+    Effect.suspend((): Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>, ReplicationError<InvalidKey>> => {
+      const encoded = encodePrefix(prefix)
+      if (Result.isSuccess(encoded)) return readEncodedPrefix(encoded.success)
+      return fail(new InvalidKey({ collection: id, problem: encoded.failure }))
+    })
+
+  const readKeys = Effect.gen(function*() {
+    const all: Array<K> = []
+    for (const encodedKey of collection.handle.keys()) {
+      if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
+      const bytes = fromBinaryString(encodedKey)
+      const key = report({ key: bytes }, keys.decode(bytes))
+      if (Result.isFailure(key)) return yield* fail(unreadable(bytes, key.failure))
+      all.push(key.success)
+    }
+    return all
+  })
+
+  const readEntry = Effect.fnUntraced(function*(key: K) {
+    const entry = find(yield* encodeKey(key))
+    if (entry === undefined) return Option.none()
+    const { expiresAt = Infinity, version } = entry
+    // An entry outlives its time until the timer of its expiry fires.
+    const timeToLive = Duration.millis(Math.max(1, Math.round(expiresAt - collection.now())))
+    return Option.map(yield* valueOf(entry), (value): EntryDetails<V> => ({ value, version, timeToLive }))
+  })
+
+  const get = (key: K) => Effect.flatMapEager(encodeKey(key), (bytes) => valueOf(find(bytes)))
+
+  const has = (key: K) => Effect.mapEager(encodeKey(key), (bytes) => find(bytes) !== undefined)
+
+  return { get, has, encodeKey, find, valueOf, readEvents, readAll, readPrefix, readKeys, readEntry }
+}

@@ -1,0 +1,214 @@
+/** The writing operations of a `ReplicatedMap`. */
+import * as Bytes from "effect/Bytes"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { expectKeys, expectPair } from "../../../internal/application/arguments.ts"
+import { toBinaryString } from "../../../internal/encoding/bytes.ts"
+import type { GossipError, InvalidOption } from "../../../internal/errors/gossipError.ts"
+import { checkNames, decode } from "../../../internal/options/optionSchema.ts"
+import {
+  fail,
+  type InvalidKey,
+  InvalidValue,
+  type ReplicationError,
+  type UnreadableEntry,
+  type WriteError
+} from "../../errors.ts"
+import type { SyncGate } from "../../firstSync/syncGate.ts"
+import { MapOptions } from "../collection/options.ts"
+import type { Version, Write } from "../model.ts"
+import { checkSpread } from "../spreadOption.ts"
+import type { SetError, SetOptions, WriteOptions } from "./model.ts"
+import { type makeReader, type MapParts, yieldAfter } from "./reader.ts"
+
+/** Each write accepts all of these options, so that a program can pass the same object to all of its writes. */
+const writeOptionNames = ["timeToLive", "overwriteUnreadable"]
+
+const Lifetime = Schema.Struct({ timeToLive: MapOptions.fields.timeToLive })
+
+/** Rounds a time to live up to whole milliseconds. Returns undefined for an entry that does not expire. */
+const finite = (timeToLive: number): number | undefined => timeToLive === Infinity ? undefined : Math.ceil(timeToLive)
+
+/** Returns the writing operations of a map. They encode writes, check them, and pass them to the collection. */
+export const makeWriter = <K, V>(
+  { collection, formerKeys, id, locks, settings, values }: MapParts<K, V>,
+  { encodeKey, find, valueOf }: ReturnType<typeof makeReader<K, V>>,
+  synced: ReturnType<SyncGate["guards"]>
+) => {
+  // Like `encodeKey`, these two functions encode when they are called.
+  const encodeFormerKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> =>
+    Effect.catchEager(
+      encodeKey(key),
+      (error) => Effect.fromResult(Result.mapError(formerKeys.encode(key), () => error))
+    )
+  const encodeValue = (value: V): Effect.Effect<Uint8Array, ReplicationError<InvalidValue>> => {
+    const bytes = values.encode(value)
+    if (Result.isSuccess(bytes)) return Effect.succeed(bytes.success)
+    return fail(new InvalidValue({ collection: id, problem: bytes.failure }))
+  }
+  /**
+   * Checks the options of a write, and returns the lifetime of its entries. It decodes the options only if they have a
+   * lifetime, because decoding takes more CPU time than the write itself.
+   */
+  const lifetimeOf = (options: SetOptions | undefined): Effect.Effect<number | undefined, GossipError<InvalidOption>> =>
+    options?.timeToLive === undefined
+      ? Effect.mapEager(checkNames(options, writeOptionNames), () => finite(settings.timeToLive))
+      : Effect.map(decode(Lifetime, options, ["overwriteUnreadable"]), ({ timeToLive }) => finite(timeToLive))
+
+  /**
+   * Performs the writes that `prepare` returns. Calls `prepare` again if one of the replaced entries has changed in the
+   * meantime.
+   */
+  const write = <E>(
+    prepare: () => Effect.Effect<ReadonlyArray<Write>, E>
+  ): Effect.Effect<Version | undefined, E | WriteError> =>
+    Effect.suspend(prepare).pipe(
+      // Call the collection even if there is nothing to write. It then waits until the value that the caller has seen
+      // is stored.
+      Effect.flatMap(collection.write),
+      Effect.flatMap((version) => version === "Outdated" ? write(prepare) : Effect.succeed(version))
+    )
+
+  /**
+   * Fails if a write would replace an unreadable entry. Also sets `expects` to the version that was checked. If another
+   * entry arrives before the write, the result is then `Outdated`, and the check is repeated.
+   */
+  const protect = (
+    write: Write,
+    options: WriteOptions | undefined
+  ): Effect.Effect<Write, ReplicationError<UnreadableEntry>> => {
+    if (options?.overwriteUnreadable === true) return Effect.succeed(write)
+    const entry = find(write.key)
+    const { key, timeToLive, value } = write
+    const protectedWrite: Write = { key, value, timeToLive, expects: entry?.version ?? "None" }
+    return entry === undefined ? Effect.succeed(protectedWrite) : Effect.as(valueOf(entry), protectedWrite)
+  }
+
+  /**
+   * Returns the write that an `update` must make, if any.
+   *
+   * @param isRenewal whether to start a new time to live, even if the value is unchanged
+   */
+  const prepareUpdate = Effect.fnUntraced(function*(
+    key: Uint8Array,
+    f: (value: Option.Option<V>) => Option.Option<V>,
+    timeToLive: number | undefined,
+    isRenewal: boolean
+  ): Effect.fn.Return<ReadonlyArray<Write>, SetError> {
+    const entry = find(key)
+    const expects = entry?.version ?? "None"
+    const current = yield* valueOf(entry)
+    // Encode the current value now, because `f` may change it in place. The stored bytes cannot serve for the comparison
+    // below, because they may have fields of a newer release.
+    const before = Option.isSome(current) ? Result.getOrUndefined(values.encode(current.value)) : undefined
+    const { argument, hasLostFields } = checkSpread(current)
+    const result = f(argument)
+    if (!Option.isOption(result)) {
+      const text = `the function of an update of ${id} has returned no Option. ` +
+        "Return Option.some(value), or Option.none() to delete the key. The function must not be asynchronous"
+      return yield* Effect.die(new TypeError(text))
+    }
+    if (Option.exists(result, hasLostFields)) {
+      const text =
+        `the function of an update of ${id} has spread its Option, which would erase the fields of the value. ` +
+        "Spread the value instead: Option.map((old) => ({ ...old, ...changes }))"
+      return yield* Effect.die(new TypeError(text))
+    }
+    if (Option.isNone(result)) return entry === undefined ? [] : [{ key, value: undefined, expects }]
+
+    const after = yield* encodeValue(result.value)
+    const isUnchanged = entry !== undefined && before !== undefined && Bytes.Equivalence(before, after)
+    const keepsExpiry = entry !== undefined && !isRenewal
+    if (!isUnchanged) return [{ key, value: after, timeToLive: keepsExpiry ? "Keep" : timeToLive, expects }]
+    // Write an unchanged value only on request, because its new timestamp wins over concurrent writes. Use the stored
+    // bytes, so that the fields of a newer release stay.
+    return isRenewal ? [{ key, value: entry.value, timeToLive, expects }] : []
+  })
+
+  const writeOne = (one: Write, options: WriteOptions | undefined) => {
+    const attempt: Effect.Effect<Version, WriteError | ReplicationError<UnreadableEntry>> = Effect.flatMap(
+      Effect.suspend(() => Effect.flatMapEager(protect(one, options), (write) => collection.write([write]))),
+      // a single write always has a version
+      (version) => version === "Outdated" ? attempt : Effect.succeed(version!)
+    )
+    return locks.hold(toBinaryString(one.key))(attempt)
+  }
+
+  const writeAll = (writes: ReadonlyArray<Write>, options: WriteOptions | undefined) => {
+    if (writes.length === 0) return Effect.succeedNone
+    const commit = write(() => Effect.forEach(writes, (write) => protect(write, options)))
+    return Effect.map(locks.holdAll(writes.map(({ key }) => toBinaryString(key)))(commit), Option.fromUndefinedOr)
+  }
+
+  const restoreDropped = Effect.gen(function*() {
+    let count = 0
+    while (true) {
+      const writes: Array<Write> = []
+      for (const { key, timeToLive, value } of collection.handle.dropped()) {
+        writes.push({ key, value, timeToLive, expects: "None" })
+        if (writes.length === yieldAfter) break
+      }
+      // `Outdated` means that a key was written again in the meantime. That key is no longer in `dropped`, so retry
+      // with the remaining entries.
+      if ((yield* collection.write(writes)) === "Outdated") continue
+      // Return only after the write, even if nothing was left to restore. That write waits for the store, which may still
+      // lack the entries of an earlier, failed call.
+      if (writes.length === 0) return count
+      count += writes.length
+    }
+  })
+
+  return {
+    // not traced, because a tracing span would take a quarter of the write's time
+    set: Effect.fnUntraced(function*(key: K, value: V, options?: SetOptions) {
+      const one = {
+        key: yield* encodeKey(key),
+        value: yield* encodeValue(value),
+        timeToLive: yield* lifetimeOf(options)
+      }
+      return yield* writeOne(one, options)
+    }),
+    setAll: Effect.fn("ReplicatedMap.setAll", { attributes: { map: id } })(
+      function*(entries: Iterable<readonly [K, V]>, options?: SetOptions) {
+        const timeToLive = yield* lifetimeOf(options)
+        const writes: Array<Write> = []
+        for (const entry of entries) {
+          const [key, value] = expectPair(entry)
+          writes.push({ key: yield* encodeKey(key), value: yield* encodeValue(value), timeToLive })
+        }
+        return yield* writeAll(writes, options)
+      }
+    ),
+    delete: Effect.fnUntraced(function*(key: K, options?: WriteOptions) {
+      // Check only an object, because `Effect.forEach(keys, map.delete)` passes an index in this place.
+      if (Predicate.isObject(options)) yield* Effect.orDie(checkNames(options, writeOptionNames))
+      const bytes = yield* options?.overwriteUnreadable === true ? encodeFormerKey(key) : encodeKey(key)
+      return yield* writeOne({ key: bytes, value: undefined }, options)
+    }),
+    deleteAll: Effect.fn("ReplicatedMap.deleteAll", { attributes: { map: id } })(
+      function*(keys: Iterable<K>, options?: WriteOptions) {
+        if (Predicate.isObject(options)) yield* Effect.orDie(checkNames(options, writeOptionNames))
+        const encode = options?.overwriteUnreadable === true ? encodeFormerKey : encodeKey
+        const writes: Array<Write> = []
+        for (const key of expectKeys(keys)) writes.push({ key: yield* encode(key), value: undefined })
+        return yield* writeAll(writes, options)
+      }
+    ),
+    update: Effect.fnUntraced(
+      function*(
+        key: K,
+        f: (value: Option.Option<V>) => Option.Option<V>,
+        options?: Pick<SetOptions, "timeToLive">
+      ) {
+        const bytes = yield* encodeKey(key)
+        const timeToLive = yield* lifetimeOf(options)
+        const prepare = () => prepareUpdate(bytes, f, timeToLive, options?.timeToLive !== undefined)
+        return Option.fromUndefinedOr(yield* synced.update(locks.hold(toBinaryString(bytes))(write(prepare))))
+      }
+    ),
+    restoreDropped: synced.update(restoreDropped)
+  }
+}
