@@ -19,6 +19,7 @@ import { idle } from "./cluster/bench/idle/experiments.ts"
 import * as watch from "./cluster/bench/watch/measure.ts"
 import * as soak from "./examples/chat/bench/measure.ts"
 import * as promises from "./promises/bench/measure.ts"
+import { operationsCommand } from "./promises/bench/operations/command.ts"
 import * as limiting from "./services/bench/limiter.ts"
 import * as services from "./services/bench/measure.ts"
 
@@ -172,6 +173,7 @@ const bench = Command.make("bench").pipe(
     watching,
     serving,
     promising,
+    operationsCommand,
     soaking
   ])
 )

@@ -50,3 +50,20 @@ it.simulation(
     yield* sim.on("n0", use(({ remove }) => remove(long)))
   })
 )
+
+it.simulation(
+  "clears the keys that a new node has got in its first sync, and those that were set again after an expiry",
+  { nodes: 2, layer: GossipPersistence.layer },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.on("n0", use(({ setMany }) => setMany([["x", value, undefined], ["y", value, Duration.seconds(10)]])))
+    yield* sim.on("n0", use(({ set }) => set("x", value, undefined), "second"))
+    yield* sim.crash("n1")
+    yield* sim.start("n1")
+    yield* sim.advance("15 seconds")
+    yield* sim.on("n1", use(({ set }) => set("y", value, undefined)))
+    assert.deepStrictEqual(yield* sim.on("n1", read), [value, value, undefined])
+    yield* sim.on("n1", use(({ clear }) => clear))
+    assert.deepStrictEqual(yield* sim.on("n1", read), [undefined, undefined, undefined])
+    assert.deepStrictEqual(yield* sim.on("n1", use(({ get }) => get("x"), "second")), value)
+  })
+)

@@ -6,6 +6,37 @@ import { threeNodes } from "../support.ts"
 const maps = ["flags"]
 
 describe("a map", () => {
+  it("gives each read a value of its own", async () => {
+    const { a } = await threeNodes({ maps })
+    const make = () => ({
+      list: [{ at: new Date(5000) }],
+      bytes: Buffer.from("ab"),
+      byName: new Map([["ada", { age: 36 }]]),
+      names: new Set(["ada"])
+    })
+    const flags = a.map<ReturnType<typeof make>>("flags")
+    await flags.set("x", make())
+    for (let read = 0; read < 4; read++) {
+      const value = (await flags.get("x"))!
+      expect(value).toStrictEqual(make())
+      value.list.pop()!.at.setTime(0)
+      value.bytes.fill(0)
+      value.byName.get("ada")!.age++
+      value.names.clear()
+    }
+  })
+
+  it("runs its schema in each read, so an expired token is refused", async () => {
+    const { a } = await threeNodes({ maps })
+    let now = 0
+    const tokens = a.map("flags", { schema: z.number().refine((until) => until > now) })
+    await tokens.set("x", 5)
+    for (let read = 0; read < 4; read++) expect(await tokens.get("x")).toBe(5)
+    now = 10
+    await expect(tokens.get("x")).rejects.toThrow("does not fit the schema")
+    expect(await a.map("flags").get("x")).toBe(5)
+  })
+
   it.each([
     ["no schema", undefined],
     ["an asynchronous schema", z.number().refine(async () => true)]

@@ -19,7 +19,7 @@ interface Figures extends Omit<Report, "entries"> {
 }
 
 /** Adds the dashboard's server, which the command imports, to a build. Returns the path of the command. */
-const installCommand = Effect.fnUntraced(function*(build: Builds.Build) {
+export const installCommand = Effect.fnUntraced(function*(build: Builds.Build) {
   const packages = Path.join(build.folder, "node_modules/@effect-gossip")
   const source = Path.join(root, "packages/dashboard")
   yield* Effect.promise(() => bundlePackage(source, Path.join(packages, "dashboard/dist")))

@@ -5,15 +5,15 @@ import * as Hex from "effect/encoding/Hex"
 import * as Formatter from "effect/Formatter"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import { type KeyLocks } from "../../../internal/application/keyLocks.ts"
+import type { KeyLocks } from "../../../internal/application/keyLocks.ts"
 import { fromBinaryString, toBinaryString } from "../../../internal/encoding/bytes.ts"
-import { type prefixEncoder } from "../../../internal/encoding/keyPrefix.ts"
-import { type Binary, shorten } from "../../../internal/encoding/valueCodec.ts"
+import type { prefixEncoder } from "../../../internal/encoding/keyPrefix.ts"
+import { type Binary, shorten, type SteppedBinary } from "../../../internal/encoding/valueCodec.ts"
 import { unreadableData } from "../../../internal/reporting/unreadableDataProblem.ts"
-import { type LocalNode } from "../../../node/LocalNode.ts"
+import type { LocalNode } from "../../../node/LocalNode.ts"
 import { fail, InvalidKey, type ReplicationError, UnreadableEntry } from "../../errors.ts"
 import type { KeyEvent } from "../collection/changedKeys.ts"
-import { type MapOptions } from "../collection/options.ts"
+import type { MapOptions } from "../collection/options.ts"
 import type { Entry, Version } from "../model.ts"
 import type { OpenCollection } from "../openCollection.ts"
 import type { Change, EntryDetails, Prefix, Unreadable } from "./model.ts"
@@ -33,7 +33,7 @@ export interface MapParts<K, V> {
   /** Also handles the keys that only an older, less strict schema has accepted. */
   readonly formerKeys: Binary<K>
   readonly encodePrefix: ReturnType<typeof prefixEncoder>
-  readonly values: Binary<V>
+  readonly values: SteppedBinary<V>
   /** Lets only one write to each key run at a time. */
   readonly locks: KeyLocks
   /** The keys of the unreadable entries that the node has logged. A key leaves this set when its entry changes or expires. */
@@ -81,13 +81,17 @@ export const makeReader = <K, V>(
     return result
   }
 
-  const valueOf = (entry: Present | undefined): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> => {
-    if (entry === undefined) return Effect.succeedNone
-    const value = report(entry, values.decode(entry.value))
-    return Result.isSuccess(value)
-      ? Effect.succeedSome(value.success)
-      : fail(unreadable(entry.key, value.failure))
+  /** Turns the result of decoding an entry's value into the result of a read. */
+  const accept = <A>(
+    entry: Pick<Entry, "key">,
+    value: Result.Result<A, string>
+  ): Effect.Effect<Option.Option<A>, ReplicationError<UnreadableEntry>> => {
+    report(entry, value)
+    return Result.isSuccess(value) ? Effect.succeedSome(value.success) : fail(unreadable(entry.key, value.failure))
   }
+
+  const valueOf = (entry: Present | undefined): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> =>
+    entry === undefined ? Effect.succeedNone : accept(entry, values.decode(entry.value))
 
   const toChange = (entry: Present): Extract<Change<K, V>, { readonly version: Version }> => {
     const key = keys.decode(entry.key)
@@ -139,9 +143,9 @@ export const makeReader = <K, V>(
       return fail(new InvalidKey({ collection: id, problem: encoded.failure }))
     })
 
-  const readKeys = Effect.gen(function*() {
+  const decodeKeys = Effect.fnUntraced(function*(encodedKeys: () => ReadonlyArray<string>) {
     const all: Array<K> = []
-    for (const encodedKey of collection.handle.keys()) {
+    for (const encodedKey of encodedKeys()) {
       if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
       const bytes = fromBinaryString(encodedKey)
       const key = report({ key: bytes }, keys.decode(bytes))
@@ -150,6 +154,10 @@ export const makeReader = <K, V>(
     }
     return all
   })
+
+  const readKeys = decodeKeys(() => collection.handle.keys())
+
+  const readGroup = (group: string) => decodeKeys(() => collection.handle.collection?.entries.keysOfGroup(group) ?? [])
 
   const readEntry = Effect.fnUntraced(function*(key: K) {
     const entry = find(yield* encodeKey(key))
@@ -160,9 +168,5 @@ export const makeReader = <K, V>(
     return Option.map(yield* valueOf(entry), (value): EntryDetails<V> => ({ value, version, timeToLive }))
   })
 
-  const get = (key: K) => Effect.flatMapEager(encodeKey(key), (bytes) => valueOf(find(bytes)))
-
-  const has = (key: K) => Effect.mapEager(encodeKey(key), (bytes) => find(bytes) !== undefined)
-
-  return { get, has, encodeKey, find, valueOf, readEvents, readAll, readPrefix, readKeys, readEntry }
+  return { encodeKey, find, accept, readGroup, valueOf, readEvents, readAll, readPrefix, readKeys, readEntry }
 }
