@@ -1,39 +1,17 @@
 import { ReplicaStore } from "@effect-gossip/core"
-import { GossipPersistedCache, GossipPersistence } from "@effect-gossip/services"
+import { type GossipPersistedCache, GossipPersistence } from "@effect-gossip/services"
 import { Operation, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Cache, Cause, Context, Effect, Exit, Fiber, Layer, Schema } from "effect"
-import { KeyValueStore, Persistable, Persistence } from "effect/persistence"
-
-/** The user is no part of the primary key. */
-class Price extends Persistable.Class<{ payload: { readonly id: string; readonly user?: unknown } }>()("Price", {
-  primaryKey: ({ id }) => id.toLowerCase(),
-  success: Schema.Int
-}) {}
-
-class Database extends Context.Service<Database, { price: number }>()("test/Database") {}
-
-const lookup = (_: Price) => Database.use(({ price }) => Effect.as(Effect.sleep(10), price))
-
-class Prices extends Context.Service<Prices>()("test/Prices", {
-  make: (options: GossipPersistedCache.Options) =>
-    GossipPersistedCache.make(lookup, {
-      ...options,
-      storeId: "p",
-      timeToLive: () => "1 day",
-      inMemoryTTL: () => "1 day"
-    })
-}) {}
-
-const SharedDatabase = Simulation.shared(Layer.sync(Database, () => ({ price: 1 })))
+import { Cache, Cause, Effect, Exit, Fiber, Layer } from "effect"
+import { KeyValueStore, Persistence } from "effect/persistence"
+import { Database, get, Price, Prices, SharedDatabase } from "./prices.ts"
 
 const app = (
   store: Layer.Layer<Persistence.Persistence, Error, Simulation.Services>,
   options: GossipPersistedCache.Options = {}
 ) => Layer.provideMerge(Layer.effect(Prices, Prices.make(options)), [store, SharedDatabase])
 
-const get = (id: string = "tea", user?: unknown) => Prices.use((prices) => prices.get(new Price({ id, user })))
 const raise = Database.useSync((database) => database.price++)
 const change = (id: string = "tea") =>
   Effect.andThen(raise, Prices.use((prices) => prices.invalidate(new Price({ id }))))
