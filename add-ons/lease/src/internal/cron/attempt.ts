@@ -33,7 +33,7 @@ export interface Holder {
   readonly failures: RecentFailures
   /**
    * For each job with an attempt in progress, the record to write if the job is stopped now. That record cancels the
-   * attempt, or marks the run as finished.
+   * attempt, or marks the run as failed or finished.
    */
   readonly recordsForStop: Map<string, LastRun>
   readonly holds: (name: string) => boolean
@@ -109,7 +109,7 @@ export const runAttempt = Effect.fnUntraced(function*<A, E, R>(
   job: Job<CronRun, A, E, R>
 ) {
   const { failures, holds, isBuilding, isStopping, lease, planner, record, recordsForStop } = holder
-  const { finished, nextRunAt, period, started, time, withdrawn } = attempt
+  const { failed, finished, nextRunAt, period, started, time, withdrawn } = attempt
   const { name } = lease
   recordsForStop.set(name, withdrawn)
   // If this fiber is interrupted while it records the start, cancel the attempt. The job has not run yet, so the
@@ -128,7 +128,7 @@ export const runAttempt = Effect.fnUntraced(function*<A, E, R>(
         record.saveLater(finished)
       }
       // A stop must not withdraw a failed attempt, because that attempt counts towards `maxAttempts`.
-      if (ending === "Failed") recordsForStop.delete(name)
+      if (ending === "Failed") recordsForStop.set(name, failed)
       else failures.clear()
       if (Exit.isFailure(exit)) yield* logFailure(lease, ending, exit.cause)
       return ending

@@ -7,7 +7,8 @@
  * does not run again at each restart.
  *
  * Later runs start on time meanwhile. If one of them succeeds, the process still works, and all failures are final. If they
- * fail too, the record names the oldest failure that is not final, and the later runs count as missed.
+ * fail too, the record names the oldest failure that is not final, and the later runs count as missed. The record has
+ * room for one run, so a later run that is in progress takes the place of the failures, because it is certainly unfinished.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -41,10 +42,10 @@ export class RecentFailures {
   }
 
   /** Adds an attempt that has just failed. Returns when all failures are final, or when the next run is due. */
-  keepOpen({ nextRunAt, started }: Attempt): Effect.Effect<void> {
+  keepOpen({ failed, nextRunAt }: Attempt): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
-      this.#failures = [...this.#failures, { attempts: started.attempts, at: yield* Clock.currentTimeMillis }]
-      let recorded: Attempts = started.attempts
+      this.#failures = [...this.#failures, { attempts: failed.attempts, at: yield* Clock.currentTimeMillis }]
+      let recorded: Attempts | undefined
       while (true) {
         const now = yield* Clock.currentTimeMillis
         // The distance counts in both directions, so that a clock that is set back does not prolong the wait.
@@ -57,7 +58,7 @@ export class RecentFailures {
         }
         recorded = oldest.attempts
         const attempts = { ...recorded, step: stepOf(this.#record.last) + 1 }
-        const outcome = yield* this.#record.save({ ...started, attempts })
+        const outcome = yield* this.#record.save({ ...failed, attempts })
         if (outcome === "Superseded") return
       }
     })

@@ -5,6 +5,7 @@ import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
+import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { logFormattedTo } from "../../../../../packages/core/test/support/logs.ts"
@@ -182,4 +183,34 @@ it("a run that fails by itself is not repeated after a restart, although the bui
       }
       assert.strictEqual(attempts, 1)
     }))
+})
+
+it("a job that always fails gets no pause and no warning about unfinished attempts from deploys", () => {
+  const lines: Array<string> = []
+  const starts: Array<string> = []
+  const job = Effect.fnUntraced(function*({ scheduledAt }: Lease.CronRun) {
+    starts.push(
+      `${DateTime.getPartUtc(scheduledAt, "second")} at ${DateTime.getPartUtc(yield* DateTime.now, "second")}`
+    )
+    return yield* Effect.fail("card declined")
+  })
+  const layer = Layer.effectDiscard(Effect.forkScoped(Lease.cron("invoices", "*/5 * * * * *", job))).pipe(
+    Layer.provideMerge(LeaseTest.layer()),
+    Layer.provide(logFormattedTo(lines))
+  )
+  Simulation.runSync({ nodes: 1, layer, minimumLogLevel: "Warn" }, (sim) =>
+    Effect.gen(function*() {
+      for (const time of [6000, 11_000, 16_000]) {
+        yield* sim.advance(time - sim.now())
+        yield* sim.stop("n0")
+        yield* sim.start("n0")
+      }
+      yield* sim.advance(21_000 - sim.now())
+    }))
+  // Each restart repeats the oldest failed run that has an attempt left, and then the latest run, which counts as missed.
+  assert.deepStrictEqual(
+    starts,
+    ["5 at 5", "5 at 6", "10 at 10", "5 at 11", "10 at 11", "15 at 15", "10 at 16", "15 at 16", "20 at 20"]
+  )
+  assert.deepStrictEqual(lines.filter((line) => line.includes("has not finished")), [])
 })

@@ -60,3 +60,18 @@ it.each([
   Simulation.runSync({ nodes: 1, layer, faults, minimumLogLevel: "None" }, (sim) => sim.advance("30 seconds"))
   assert.strictEqual(attempts, 2)
 })
+
+it("repeats the interrupted run, and not the failed one before it, although further runs have become due", () => {
+  const seconds: Array<number> = []
+  const layer = scheduling("*/10 * * * * *", ({ scheduledAt }) => {
+    seconds.push(DateTime.getPartUtc(scheduledAt, "second"))
+    return [Effect.fail("card declined"), Effect.never][seconds.length - 1] ?? Effect.void
+  })
+  Simulation.runSync({ nodes: 1, layer, minimumLogLevel: "None" }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.advance("21 seconds")
+      yield* sim.perform(Operation.fullRestart({ downtime: "10 seconds" }))
+      yield* sim.advance(39_000 - sim.now())
+    }))
+  assert.deepStrictEqual(seconds, [10, 20, 20, 30])
+})
