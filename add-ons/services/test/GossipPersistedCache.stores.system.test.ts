@@ -1,6 +1,6 @@
 import { ReplicaStore } from "@effect-gossip/core"
 import { type GossipPersistedCache, GossipPersistence } from "@effect-gossip/services"
-import { Operation, Simulation } from "@effect-gossip/testkit"
+import { Operation, type Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Cache, Cause, Effect, Exit, Fiber, Layer } from "effect"

@@ -96,25 +96,24 @@ it.effect("a timer whose end is not stored yet does not run again in place of it
 
 it.effect("the flag isStarted shares its write with the waiting turns, and is stored before its timer runs", () =>
   Effect.gen(function*() {
-    let runs = 0
-    const startedWithoutFlag: Array<number> = []
+    /** For each run of a timer, whether the store had its flag. */
+    const runs: Array<boolean> = []
     const { activation, wake, written } = yield* start({
       count: 1000,
       areSuspects: true,
       onTimer: () =>
         Effect.suspend(() => {
-          const timer = activation.stored().timers.find(({ id }) => id === `timer${runs}`)
-          if (!timer?.isStarted) startedWithoutFlag.push(runs)
-          runs++
+          const timer = activation.stored().timers.find(({ id }) => id === `timer${runs.length}`)
+          runs.push(timer?.isStarted === true)
           return Effect.sleep(10)
         })
     })
     // Wake the entity after each turn, because each stored turn makes room for a further timer.
-    while (runs < 128) {
+    while (runs.length < 128) {
       yield* wake
       yield* TestClock.adjust(10)
     }
-    assert.deepStrictEqual(startedWithoutFlag, [])
+    assert.notInclude(runs, false)
     // 128 turns and up to 192 flags are 320 changes. With 872 timers or more, 14 changes or more share a write.
     assert.isAtMost(written.length, Math.ceil(320 / 14))
   }))
