@@ -60,9 +60,15 @@ describe("repeated reads of a map", () => {
         const map = yield* open(sim, Schema.String, schema)
         yield* map.set("a", make())
         for (let read = 0; read < reads; read++) {
-          const value = Option.getOrThrow(yield* map.get("a"))
-          assert.deepStrictEqual(value, make())
-          spoil(value)
+          const values = [
+            Option.getOrThrow(yield* map.get("a")),
+            Option.getOrThrow(yield* map.getEntry("a")).value,
+            ...[...yield* map.entries, ...yield* map.entriesWithPrefix("a")].filter(ReplicatedMap.isReadable).map((
+              [, value]
+            ) => value)
+          ]
+          assert.deepStrictEqual(values, [make(), make(), make(), make()])
+          spoil(values)
         }
       }))
   }
@@ -111,6 +117,23 @@ describe("repeated reads of a map", () => {
         yield* Fiber.join(failing)
         yield* map.set("a", 2)
         yield* expectReads(map, "a", 2)
+      })
+  )
+
+  it.simulation(
+    "return the entries of one moment, although a write lands during the read",
+    alone,
+    (sim) =>
+      Effect.gen(function*() {
+        const map = yield* open(sim, Schema.Int, Schema.Int)
+        const zeros = Array.from({ length: 5000 }, (_, key) => [key, 0] as const)
+        yield* map.setAll(zeros)
+        for (let read = 0; read < reads; read++) yield* map.entries
+        const reading = yield* Effect.forkChild(map.entries, { startImmediately: true })
+        yield* map.set(4999, 1)
+        yield* map.delete(4998)
+        assert.isUndefined(reading.pollUnsafe())
+        assert.deepStrictEqual(yield* Fiber.join(reading), zeros)
       })
   )
 

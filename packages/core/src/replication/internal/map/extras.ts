@@ -1,12 +1,12 @@
-/** Two reads of a `ReplicatedMap` that only add-ons need. `AddOn.ts` exports them. */
+/** The reads of a `ReplicatedMap` that only add-ons need. `AddOn.ts` exports them. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import type * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import { fromBinaryString } from "../../../internal/encoding/bytes.ts"
 import type { Binary } from "../../../internal/encoding/valueCodec.ts"
-import type { InvalidKey, ReplicationError, SyncError, UnreadableEntry } from "../../errors.ts"
+import type { ReplicationError, SyncError, UnreadableEntry } from "../../errors.ts"
 import type { GroupOf } from "../collection/groupIndex.ts"
+import type { Inner, ValueReads } from "./model.ts"
 
 /**
  * The result of `extrasOf`.
@@ -15,14 +15,8 @@ import type { GroupOf } from "../collection/groupIndex.ts"
  * @since 0.1.0
  */
 export interface MapExtras<K> {
-  /**
-   * Like `get`, but also decodes the bytes with the map's `InnerFormat`, and caches the result. Returns the reason if
-   * that format cannot decode them.
-   */
-  readonly getInner: (key: K) => Effect.Effect<
-    Option.Option<{ readonly value: unknown } | { readonly problem: string }>,
-    ReplicationError<InvalidKey | UnreadableEntry> | SyncError
-  >
+  /** Reads that also decode the values with the map's `InnerFormat`. `undefined` if the map has none. */
+  readonly inner: ValueReads<K, Inner> | undefined
   /** Returns the keys that the map's `KeyGroups` put into this group. */
   readonly keysOfGroup: (
     group: string

@@ -1,8 +1,16 @@
 /** The types that `ReplicatedMap.ts` exports and documents, and that its reader and writer need too. */
 import type * as Duration from "effect/Duration"
+import type * as Effect from "effect/Effect"
 import type * as Option from "effect/Option"
 import type { GossipError, InvalidOption } from "../../../internal/errors/gossipError.ts"
-import type { InvalidKey, InvalidValue, ReplicationError, UnreadableEntry, WriteError } from "../../errors.ts"
+import type {
+  InvalidKey,
+  InvalidValue,
+  ReplicationError,
+  SyncError,
+  UnreadableEntry,
+  WriteError
+} from "../../errors.ts"
 import type { Version } from "../model.ts"
 
 export interface Unreadable<K> {
@@ -64,3 +72,20 @@ export type SetError =
   | ReplicationError<InvalidKey | InvalidValue | UnreadableEntry>
   | GossipError<InvalidOption>
   | WriteError
+
+type Listed<K, V> = ReadonlyArray<readonly [K, V] | Unreadable<K>>
+
+/** The reads of a `ReplicatedMap` that return values. */
+export interface ValueReads<K, V> {
+  readonly get: (key: K) => Effect.Effect<Option.Option<V>, ReplicationError<InvalidKey | UnreadableEntry> | SyncError>
+  readonly getEntry: (
+    key: K
+  ) => Effect.Effect<Option.Option<EntryDetails<V>>, ReplicationError<InvalidKey | UnreadableEntry> | SyncError>
+  readonly entries: Effect.Effect<Listed<K, V>, SyncError>
+  readonly entriesWithPrefix: (
+    prefix: Prefix<K>
+  ) => Effect.Effect<Listed<K, V>, ReplicationError<InvalidKey> | SyncError>
+}
+
+/** A value as its `InnerFormat` has decoded it, or the reason why that has failed. */
+export type Inner = { readonly value: unknown } | { readonly problem: string }

@@ -1,5 +1,4 @@
 /** The reading operations of a `ReplicatedMap`. */
-import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import * as Formatter from "effect/Formatter"
@@ -13,13 +12,17 @@ import { unreadableData } from "../../../internal/reporting/unreadableDataProble
 import type { LocalNode } from "../../../node/LocalNode.ts"
 import { fail, InvalidKey, type ReplicationError, UnreadableEntry } from "../../errors.ts"
 import type { KeyEvent } from "../collection/changedKeys.ts"
+import type { StoredEntry } from "../collection/entries.ts"
 import type { MapOptions } from "../collection/options.ts"
 import type { Entry, Version } from "../model.ts"
 import type { OpenCollection } from "../openCollection.ts"
-import type { Change, EntryDetails, Prefix, Unreadable } from "./model.ts"
+import type { Change, Unreadable } from "./model.ts"
 
 /** An entry that is not a tombstone. */
 type Present = Entry & { readonly value: Uint8Array; readonly version: Version }
+
+/** What a read needs of an entry, apart from its value. */
+export type Snapshot = Pick<Present, "key" | "version">
 
 /** Number of entries to decode before other fibers can run, which takes a few milliseconds. */
 export const yieldAfter = 256
@@ -43,7 +46,7 @@ export interface MapParts<K, V> {
 
 /** Returns the functions that find entries, decode them, and report those that cannot be read. */
 export const makeReader = <K, V>(
-  { collection, encodePrefix, formerKeys, id, keys, node, reported, values }: MapParts<K, V>
+  { collection, formerKeys, id, keys, node, reported, values }: MapParts<K, V>
 ) => {
   /** Encodes when it is called, and not when its effect runs. So call it inside `Effect.suspend` or a generator. */
   const encodeKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> => {
@@ -55,6 +58,12 @@ export const makeReader = <K, V>(
   const find = (key: Uint8Array): Present | undefined => {
     const entry = collection.handle.read(key)
     return entry?.value === undefined ? undefined : entry as Present
+  }
+
+  /** Like `find`, but copies no bytes. The result changes with the next write. */
+  const findStored = (key: Uint8Array): StoredEntry | undefined => {
+    const entry = collection.handle.collection?.entries.get(toBinaryString(key))
+    return entry?.isTombstone === false ? entry : undefined
   }
 
   /** Describes a key for a message: as text if possible, and otherwise as bytes. */
@@ -90,12 +99,19 @@ export const makeReader = <K, V>(
     return Result.isSuccess(value) ? Effect.succeedSome(value.success) : fail(unreadable(entry.key, value.failure))
   }
 
-  const valueOf = (entry: Present | undefined): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> =>
-    entry === undefined ? Effect.succeedNone : accept(entry, values.decode(entry.value))
+  const valueOf = (
+    entry: StoredEntry | undefined
+  ): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> =>
+    entry === undefined ? Effect.succeedNone : accept(entry, values.decode(entry.value!))
 
-  const toChange = (entry: Present): Extract<Change<K, V>, { readonly version: Version }> => {
+  const decodeValue = (entry: Present): Result.Result<V, string> => values.decode(entry.value)
+
+  const toChange = <E extends Snapshot, A>(
+    entry: E,
+    decode: (entry: E) => Result.Result<A, string>
+  ): Extract<Change<K, A>, { readonly version: Version }> => {
     const key = keys.decode(entry.key)
-    const value = report(entry, Result.andThen(key, () => values.decode(entry.value)))
+    const value = report(entry, Result.flatMap(key, () => decode(entry)))
     const { version } = entry
     if (Result.isFailure(key)) {
       // Name the key here too, because the log combines the warnings of a map, and so shows only some of the keys.
@@ -111,7 +127,7 @@ export const makeReader = <K, V>(
     events.flatMap((event): ReadonlyArray<Change<K, V>> => {
       if (event._tag === "Lagged") return [event]
       const entry = find(event.key)
-      if (entry !== undefined) return [toChange(entry)]
+      if (entry !== undefined) return [toChange(entry, decodeValue)]
       return Result.match(keys.decode(event.key), {
         // skip the event if the key cannot be read, because `Deleted` must contain the key
         onFailure: () => [],
@@ -119,29 +135,22 @@ export const makeReader = <K, V>(
       })
     })
 
-  const readAll = (entries: () => Iterable<Entry>) =>
-    Effect.gen(function*() {
-      const all: Array<readonly [K, V] | Unreadable<K>> = []
-      for (const entry of Array.from(entries())) {
-        if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
-        const change = toChange(entry as Present)
-        all.push(change._tag === "Set" ? [change.key, change.value] : change)
-      }
-      return all
-    })
+  const readAll = Effect.fnUntraced(function*<E extends Snapshot, A>(
+    entries: ReadonlyArray<E>,
+    decode: (entry: E) => Result.Result<A, string>
+  ) {
+    const all: Array<readonly [K, A] | Unreadable<K>> = []
+    for (const entry of entries) {
+      if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
+      const change = toChange(entry, decode)
+      all.push(change._tag === "Set" ? [change.key, change.value] : change)
+    }
+    return all
+  })
 
-  const readEncodedPrefix = (prefix: string): ReturnType<typeof readAll> => {
-    const found = collection.handle.entriesWithPrefix(prefix)
-    // Yield instead of sleeping, because a timer would never fire under `TestClock`.
-    return found === "Sorting" ? Effect.flatMap(Effect.yieldNow, () => readEncodedPrefix(prefix)) : readAll(() => found)
-  }
-
-  const readPrefix = (prefix: Prefix<K>) =>
-    Effect.suspend((): Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>, ReplicationError<InvalidKey>> => {
-      const encoded = encodePrefix(prefix)
-      if (Result.isSuccess(encoded)) return readEncodedPrefix(encoded.success)
-      return fail(new InvalidKey({ collection: id, problem: encoded.failure }))
-    })
+  const readDropped = Effect.suspend(() =>
+    readAll(Array.from(collection.handle.dropped()) as Array<Present>, decodeValue)
+  )
 
   const decodeKeys = Effect.fnUntraced(function*(encodedKeys: () => ReadonlyArray<string>) {
     const all: Array<K> = []
@@ -159,14 +168,7 @@ export const makeReader = <K, V>(
 
   const readGroup = (group: string) => decodeKeys(() => collection.handle.collection?.entries.keysOfGroup(group) ?? [])
 
-  const readEntry = Effect.fnUntraced(function*(key: K) {
-    const entry = find(yield* encodeKey(key))
-    if (entry === undefined) return Option.none()
-    const { expiresAt = Infinity, version } = entry
-    // An entry outlives its time until the timer of its expiry fires.
-    const timeToLive = Duration.millis(Math.max(1, Math.round(expiresAt - collection.now())))
-    return Option.map(yield* valueOf(entry), (value): EntryDetails<V> => ({ value, version, timeToLive }))
-  })
+  const has = (key: K) => Effect.mapEager(encodeKey(key), (bytes) => findStored(bytes) !== undefined)
 
-  return { encodeKey, find, accept, readGroup, valueOf, readEvents, readAll, readPrefix, readKeys, readEntry }
+  return { accept, encodeKey, find, findStored, has, readAll, readDropped, readEvents, readGroup, readKeys, valueOf }
 }

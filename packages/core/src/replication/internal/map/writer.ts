@@ -6,7 +6,7 @@ import * as Predicate from "effect/Predicate"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { expectKeys, expectPair } from "../../../internal/application/arguments.ts"
-import { toBinaryString } from "../../../internal/encoding/bytes.ts"
+import { fromBinaryString, toBinaryString } from "../../../internal/encoding/bytes.ts"
 import type { GossipError, InvalidOption } from "../../../internal/errors/gossipError.ts"
 import { checkNames, decode } from "../../../internal/options/optionSchema.ts"
 import {
@@ -18,6 +18,7 @@ import {
   type WriteError
 } from "../../errors.ts"
 import type { SyncGate } from "../../firstSync/syncGate.ts"
+import { type StoredEntry, versionOf } from "../collection/entries.ts"
 import { MapOptions } from "../collection/options.ts"
 import type { Version, Write } from "../model.ts"
 import { checkSpread } from "../spreadOption.ts"
@@ -32,10 +33,13 @@ const Lifetime = Schema.Struct({ timeToLive: MapOptions.fields.timeToLive })
 /** Rounds a time to live up to whole milliseconds. Returns undefined for an entry that does not expire. */
 const finite = (timeToLive: number): number | undefined => timeToLive === Infinity ? undefined : Math.ceil(timeToLive)
 
+const expectationOf = (entry: StoredEntry | undefined): Version | "None" =>
+  entry === undefined ? "None" : versionOf(entry, entry.replica!)
+
 /** Returns the writing operations of a map. They encode writes, check them, and pass them to the collection. */
 export const makeWriter = <K, V>(
   { collection, formerKeys, id, locks, settings, values }: MapParts<K, V>,
-  { encodeKey, find, valueOf }: ReturnType<typeof makeReader<K, V>>,
+  { encodeKey, findStored, valueOf }: ReturnType<typeof makeReader<K, V>>,
   synced: ReturnType<SyncGate["guards"]>
 ) => {
   // Like `encodeKey`, these two functions encode when they are called.
@@ -81,9 +85,9 @@ export const makeWriter = <K, V>(
     options: WriteOptions | undefined
   ): Effect.Effect<Write, ReplicationError<UnreadableEntry>> => {
     if (options?.overwriteUnreadable === true) return Effect.succeed(write)
-    const entry = find(write.key)
+    const entry = findStored(write.key)
     const { key, timeToLive, value } = write
-    const protectedWrite: Write = { key, value, timeToLive, expects: entry?.version ?? "None" }
+    const protectedWrite: Write = { key, value, timeToLive, expects: expectationOf(entry) }
     return entry === undefined ? Effect.succeed(protectedWrite) : Effect.as(valueOf(entry), protectedWrite)
   }
 
@@ -98,8 +102,10 @@ export const makeWriter = <K, V>(
     timeToLive: number | undefined,
     isRenewal: boolean
   ): Effect.fn.Return<ReadonlyArray<Write>, SetError> {
-    const entry = find(key)
-    const expects = entry?.version ?? "None"
+    const entry = findStored(key)
+    const expects = expectationOf(entry)
+    // Keep the bytes now, because the entry can change before the end of this function.
+    const stored = entry?.encodedValue
     const current = yield* valueOf(entry)
     // Encode the current value now, because `f` may change it in place. The stored bytes cannot serve for the comparison
     // below, because they may have fields of a newer release.
@@ -125,7 +131,7 @@ export const makeWriter = <K, V>(
     if (!isUnchanged) return [{ key, value: after, timeToLive: keepsExpiry ? "Keep" : timeToLive, expects }]
     // Write an unchanged value only on request, because its new timestamp wins over concurrent writes. Use the stored
     // bytes, so that the fields of a newer release stay.
-    return isRenewal ? [{ key, value: entry.value, timeToLive, expects }] : []
+    return isRenewal ? [{ key, value: fromBinaryString(stored!), timeToLive, expects }] : []
   })
 
   const writeOne = (one: Write, options: WriteOptions | undefined) => {
