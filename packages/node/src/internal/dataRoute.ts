@@ -1,9 +1,11 @@
 /**
- * Answers the commands `effect-gossip map` and `effect-gossip backup`. Only the local socket has this route, because only
+ * Answers the commands `effect-gossip map` and `effect-gossip backup`. Only the local socket has these routes, because only
  * the node's user can open that socket. The token of an HTTP port is also the dashboard's password, and must not reach values.
  */
-import { DataRequests, findAccess } from "@effect-gossip/core/internal"
+import { DataRequests, findAccess, listAccesses } from "@effect-gossip/core/internal"
+import { Overview } from "@effect-gossip/core/Overview"
 import type { Replication } from "@effect-gossip/core/Replication"
+import { Status } from "@effect-gossip/core/Status"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -14,7 +16,7 @@ const decodeRequest = Schema.decodeEffect(Schema.fromJsonString(DataRequests.Req
 
 const refused = (problem: string): DataRequests.Ending => ({ ending: "Refused", problem })
 
-export const answer = Effect.fnUntraced(function*(incoming: Http.IncomingMessage, response: Http.ServerResponse) {
+const answerRequest = Effect.fnUntraced(function*(incoming: Http.IncomingMessage, response: Http.ServerResponse) {
   const send = (lines: ReadonlyArray<object>): Effect.Effect<void> =>
     Effect.callback((resume) => {
       response.write(lines.map((line) => `${JSON.stringify(line)}\n`).join(""), () => resume(Effect.void))
@@ -23,6 +25,10 @@ export const answer = Effect.fnUntraced(function*(incoming: Http.IncomingMessage
   const ending = yield* Effect.gen(
     function*(): Effect.fn.Return<DataRequests.Ending, { readonly message: string }, Replication> {
       const request = yield* decodeRequest(yield* Effect.promise(() => text(incoming)))
+      if (request._tag === "List") {
+        for (const access of yield* listAccesses()) yield* access(request, send)
+        return { ending: "Done", outcome: DataRequests.nothing }
+      }
       const access = yield* findAccess(request.name)
       if (access === undefined) return refused(`the node does not have ${request.name} open`)
       response.flushHeaders()
@@ -35,3 +41,31 @@ export const answer = Effect.fnUntraced(function*(incoming: Http.IncomingMessage
   )
   response.end(`${JSON.stringify(ending)}\n`)
 })
+
+const sendJson = <R>(
+  response: Http.ServerResponse,
+  read: Effect.Effect<object, never, R>
+): Effect.Effect<void, never, R> =>
+  Effect.map(read, (json) => {
+    response.end(JSON.stringify(json))
+  })
+
+/**
+ * Returns the effect that answers a request, if the request is for one of these routes. `/data/status` and `/data/overview`
+ * repeat two routes of `GossipHttp`, whose first use pauses the node while it loads Effect's HTTP modules.
+ */
+export const route = (
+  incoming: Http.IncomingMessage,
+  response: Http.ServerResponse
+): Effect.Effect<void, never, Replication | Status | Overview> | undefined => {
+  switch (`${incoming.method} ${incoming.url}`) {
+    case "POST /data":
+      return answerRequest(incoming, response)
+    case "GET /data/status":
+      return sendJson(response, Status.use(({ get }) => get))
+    case "GET /data/overview":
+      return sendJson(response, Overview.use(({ get }) => get))
+    default:
+      return undefined
+  }
+}

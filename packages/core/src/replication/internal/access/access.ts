@@ -1,12 +1,13 @@
 /** Answers the requests of `requests.ts` for one open collection. Each map and each CRDT registers its `Access`. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Schema from "effect/Schema"
 import type { Scope } from "effect/Scope"
 import type { Version } from "../model.ts"
 import type { OpenCollection } from "../openCollection.ts"
 import { awaitStable } from "../stability/awaitStable.ts"
-import { nothing, type Outcome, type Request } from "./requests.ts"
+import { type CollectionLine, nothing, type Outcome, type Request } from "./requests.ts"
 
 /** Its message goes only to the command, because it can contain keys and values. */
 export class Refused extends Schema.TaggedError<Refused>()("Refused", { message: Schema.String }) {}
@@ -60,6 +61,16 @@ export const InnerFormat: Context.Reference<InnerFormat | undefined> = Context.R
   { defaultValue: () => undefined }
 )
 
+/** Answers the request `List` for one collection. */
+export const describe = (
+  { gate, handle }: OpenCollection,
+  kind: CollectionLine["kind"],
+  send: Send
+): Effect.Effect<Handled> => {
+  const line: CollectionLine = { name: handle.name, kind, isSynced: gate.isSynced(), keys: handle.size().keys }
+  return Effect.as(send([line]), { outcome: nothing })
+}
+
 const isWrite = (request: Request): boolean =>
   request._tag === "Import" ? !request.isCheck : ["Set", "Delete", "DeleteAll"].includes(request._tag)
 
@@ -72,7 +83,19 @@ export const register = (
   const { name } = collection.handle
   let lastVersion: Version | undefined
 
+  const logWrite = (exit: Exit.Exit<Handled, Refused>): Effect.Effect<void> => {
+    if (Exit.isSuccess(exit)) {
+      const { added, deleted, merged, overwritten } = exit.value.outcome
+      const counts = `${added} added, ${overwritten} overwritten, ${deleted} deleted, ${merged} merged`
+      return Effect.logInfo(`the command effect-gossip has written to ${name}: ${counts}`)
+    }
+    // An interruption ends only the wait for the store, and does not undo the write.
+    if (!Exit.hasInterrupts(exit)) return Effect.void
+    return Effect.logInfo(`the command effect-gossip may have written to ${name}: its request was interrupted`)
+  }
+
   const access: Access = Effect.fnUntraced(function*(request, send) {
+    if (request._tag === "List") return (yield* handle(request, send)).outcome
     if (!collection.gate.isSynced()) return yield* refuse(`the first sync of ${name} is not complete`)
     if (request._tag === "AwaitStable") {
       if (lastVersion !== undefined) {
@@ -80,13 +103,9 @@ export const register = (
       }
       return nothing
     }
-    const { outcome, version } = yield* handle(request, send)
+    const handling = handle(request, send)
+    const { outcome, version } = yield* isWrite(request) ? Effect.onExit(handling, logWrite) : handling
     lastVersion = version ?? lastVersion
-    if (isWrite(request)) {
-      const { added, deleted, merged, overwritten } = outcome
-      const counts = `${added} added, ${overwritten} overwritten, ${deleted} deleted, ${merged} merged`
-      yield* Effect.logInfo(`the command effect-gossip has written to ${name}: ${counts}`)
-    }
     // A collection that has closed has no entries, so it would seem empty.
     if (collection.isClosed()) return yield* refuse(`${name} has closed`)
     return outcome

@@ -6,7 +6,7 @@ import { retiredBelow } from "../../../crdt/causalContext.ts"
 import type { State } from "../../../crdt/state.ts"
 import type { States } from "../../../crdt/states.ts"
 import type { OpenCollection } from "../openCollection.ts"
-import { type Handle, orRefuse, refuse } from "./access.ts"
+import { describe, type Handle, orRefuse, refuse } from "./access.ts"
 import { type Line, nothing, type RequestOf } from "./requests.ts"
 
 export interface Parts {
@@ -39,6 +39,9 @@ export const make = ({ collection, currentState, findValueProblem, maxValueSize,
     const problem = isBackup || line.unreadable ? undefined : findValueProblem(state)
     if (problem !== undefined) return Result.fail(`a value is invalid: ${problem}`)
     const merged = states.merge(current, state)
+    if (states.countOverflows(merged) > states.countOverflows(current)) {
+      return Result.fail(`the merge would raise a counter above 2^53 - 1, so that reads fail with CounterOverflow`)
+    }
     const size = states.sizeOf(merged)
     if (size > maxValueSize && size >= states.sizeOf(current)) {
       return Result.fail(`the merged state has more than maxValueSize, ${maxValueSize} bytes`)
@@ -65,6 +68,7 @@ export const make = ({ collection, currentState, findValueProblem, maxValueSize,
   })
 
   return (request, send) => {
+    if (request._tag === "List") return describe(collection, "Crdt", send)
     if (request._tag === "Import") return importLines(request)
     if (request._tag !== "Export") return refuse(`${name} is a CRDT, which has no keys`)
     const bytes = states.encode(currentState())

@@ -3,5 +3,8 @@ import * as Effect from "effect/Effect"
 import { Replication } from "../../Replication.ts"
 import type { Access } from "./access.ts"
 
+export const listAccesses = (): Effect.Effect<ReadonlyArray<Access>, never, Replication> =>
+  Replication.use(({ manager }) => Effect.succeed([...manager.access.values()]))
+
 export const findAccess = (name: string): Effect.Effect<Access | undefined, never, Replication> =>
   Replication.use(({ manager }) => Effect.succeed(manager.access.get(name)))

@@ -34,11 +34,22 @@ export type CrdtLine = typeof CrdtLine.Type
 
 export type Line = MapLine | CrdtLine
 
+/** A map or a CRDT that the node has open. */
+export const CollectionLine = Schema.Struct({
+  name: Schema.String,
+  kind: Schema.Literals(["Map", "Crdt"]),
+  isSynced: Schema.Boolean,
+  keys: Schema.Int
+})
+export type CollectionLine = typeof CollectionLine.Type
+
 const name = Schema.String
 const overwriteUnreadable = Schema.Boolean
 
 /** A key or a value is text where a person has typed it, because only the node's schema can tell `42` from `"42"`. */
 export const Request = Schema.TaggedUnion({
+  /** Asks for a `CollectionLine` of each map and CRDT. */
+  List: {},
   Get: { name, key: Schema.String },
   Export: { name },
   Watch: { name },
@@ -67,6 +78,8 @@ export const Request = Schema.TaggedUnion({
 export type Request = typeof Request.Type
 export type RequestOf<Tag extends Request["_tag"]> = Extract<Request, { readonly _tag: Tag }>
 
+const Keys = Schema.Array(Schema.String)
+
 /** The numbers of keys that a request has changed, or would change. */
 export const Outcome = Schema.Struct({
   added: Schema.Int,
@@ -77,6 +90,8 @@ export const Outcome = Schema.Struct({
   expired: Schema.Int,
   /** States of CRDTs. */
   merged: Schema.Int,
+  /** The stored keys behind three of the counts, as binary strings. With them, an import counts a repeated key once. */
+  keys: Schema.optionalKey(Schema.Struct({ added: Keys, overwritten: Keys, kept: Keys })),
   /** The number of further keys that fit into the map. */
   room: Schema.optionalKey(Schema.Int),
   /** The bad lines of a check, by their index in the request. */

@@ -2,11 +2,13 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Effect, Result, Schema } from "effect"
 import * as Base64 from "effect/encoding/Base64"
-import { GCounter } from "../../../../src/crdt/Crdt.ts"
+import { GCounter, ORSet } from "../../../../src/crdt/Crdt.ts"
 import { findAccess } from "../../../../src/internal.ts"
+import type { CrdtLine } from "../../../../src/replication/internal/access/requests.ts"
 import * as ReplicatedCrdt from "../../../../src/replication/ReplicatedCrdt.ts"
 
 class Visits extends ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: GCounter }) {}
+class Tags extends ReplicatedCrdt.Service<Tags>()("test/Tags", { crdt: ORSet(Schema.String) }) {}
 
 type State = typeof GCounter.empty
 
@@ -60,6 +62,43 @@ describe("an import of a CRDT", () => {
         })
     )
   }
+
+  it.simulation("refuses a state with which the counter would overflow", alone, (sim) =>
+    Effect.gen(function*() {
+      const large = (node: string): State =>
+        Result.getOrThrow(GCounter.increment(GCounter.empty, { node, incarnation: 10 }, 2 ** 52))
+      yield* sim.on("n0", importStates(large("blue")))
+      assert.deepStrictEqual(yield* sim.on("n0", importStates(large("green"))), { isAccepted: false, value: 2 ** 52 })
+    }))
+
+  it.simulation(
+    "accepts values that the schema rejects only from a line that an export has marked as unreadable",
+    { nodes: 1, layer: Tags.layer },
+    (sim) =>
+      sim.on(
+        "n0",
+        Effect.gen(function*() {
+          yield* (yield* Tags).awaitSynced
+          const name = "test/Tags"
+          const access = (yield* findAccess(name))!
+          const exported: Array<object> = []
+          const exportState = access({ _tag: "Export", name }, (lines) => Effect.sync(() => exported.push(...lines)))
+          const flags = { isCheck: false, isBackup: false, ifAbsent: false, overwriteUnreadable: false }
+          const accepts = (line: CrdtLine) =>
+            Effect.isSuccess(access({ _tag: "Import", name, lines: [line], ...flags }, () => Effect.void))
+          const Numbers = ORSet(Schema.Int)
+          const numbers = Result.getOrThrow(Numbers.add(Numbers.empty, { node: "blue", incarnation: 10 }, 1))
+          const line = { crdt: name, state: Base64.encode(Schema.encodeSync(Numbers.schema)(numbers)) }
+
+          assert.isFalse(yield* accepts(line))
+          yield* exportState
+          assert.isTrue(yield* accepts({ ...line, unreadable: true }))
+          yield* exportState
+          assert.notProperty(exported[0], "unreadable")
+          assert.deepStrictEqual(exported[1], { ...line, unreadable: true })
+        })
+      )
+  )
 
   it.simulation("adds the retired writers of a cluster that had ended before", alone, (sim) =>
     Effect.gen(function*() {
