@@ -47,6 +47,8 @@ const imports = [
   "./internal/tls/transport.ts",
   "./PortableCipher.ts",
   "./internal/page.ts",
+  // Only the executable has this import, and it always runs as an ES module.
+  "../dashboardServer.ts",
   // No program below tries this import of the testkit, because only Vitest runs that module.
   "@effect/platform-node/NodeFileSystem"
 ]

@@ -8,6 +8,7 @@
  * | 2         | the arguments are wrong                                                    |
  * | 3         | no node was found, or none has answered                                    |
  * | 130       | the command was interrupted, or `dev` had to kill a process                |
+ * | 141       | the reader of an export or a backup has closed its pipe                    |
  */
 import type { NodeServices } from "@effect/platform-node/NodeServices"
 import * as CliConfig from "effect/cli/CliConfig"

@@ -47,8 +47,8 @@ const withoutStoppedNodes = Effect.fnUntraced(function*(failures: ReadonlyArray<
 })
 
 /** Asks each target for its status document. Fails if no target answers. */
-export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) {
-  const request = { path: "/status", answer: Status.Document, timeout }
+export const askAll = Effect.fnUntraced(function*({ prefersDataRoute, targets, timeout }: Source) {
+  const request = { path: "/status", prefersDataRoute, answer: Status.Document, timeout }
   const ask = Effect.fnUntraced(function*(target: Target) {
     const askedAt = yield* Clock.currentTimeMillis
     const body = yield* fetchBody(target, request)
@@ -130,9 +130,14 @@ const withNames = (unresponsive: ReadonlyArray<FailedTarget>, reports: ReadonlyA
 /**
  * Asks a relay for the documents of its members. If the relay fails, the members in `missing` count as unresponsive.
  */
-const askThroughRelay = (relay: Answer, missing: ReadonlyArray<{ readonly name: string }>, { timeout }: Source) => {
+const askThroughRelay = (
+  relay: Answer,
+  missing: ReadonlyArray<{ readonly name: string }>,
+  { prefersDataRoute, timeout }: Source
+) => {
   const request = {
     path: "/overview",
+    prefersDataRoute,
     answer: Overview.Document,
     timeout: timeout + relayTimeout,
     maxMebibytes: maxRelayMebibytes

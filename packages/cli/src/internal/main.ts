@@ -7,6 +7,7 @@ import * as Exit from "effect/Exit"
 import * as Runtime from "effect/Runtime"
 import * as Cli from "./cli.ts"
 import * as Interruption from "./interruption.ts"
+import * as StandardOutput from "./standardOutput.ts"
 
 // Treat a closed terminal or pipe like SIGTERM. The command then shuts down normally, so `dev` stops its processes.
 const stop = () => process.emit("SIGTERM", "SIGTERM")
@@ -18,12 +19,19 @@ process.stdout.on("error", stop)
 process.once("SIGINT", () => process.once("SIGINT", () => {}))
 
 /** Exits after all output is written, because writes to a pipe may still be pending. */
-const exitAfterOutput = (code: number) => process.stdout.write("", () => process.exit(code))
+const exitAfterOutput = (code: number): void => {
+  if (StandardOutput.currentState() === "Open") process.stdout.write("", () => process.exit(code))
+  else process.exit(code)
+}
+
+/** A shell reports this code for a process that SIGPIPE has ended. */
+const closedOutputCode = 141
 
 NodeRuntime.runMain(Effect.provide(Cli.run(process.argv.slice(2)), NodeServices.layer), {
   teardown: (exit) => {
     if (Exit.isSuccess(exit)) exitAfterOutput(Number(exit.value))
     else if (Interruption.isNormalEnd(exit)) exitAfterOutput(0)
+    else if (StandardOutput.currentState() === "Closed") exitAfterOutput(closedOutputCode)
     else Runtime.defaultTeardown(exit, exitAfterOutput)
   }
 })

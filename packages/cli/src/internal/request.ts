@@ -14,7 +14,14 @@ import type { Target } from "./targets.ts"
 
 const maxExplanationLength = 400
 
-const statusCodes = { ok: 200, firstRedirect: 300, unauthorized: 401, forbidden: 403, notImplemented: 501 }
+const statusCodes = {
+  ok: 200,
+  firstRedirect: 300,
+  unauthorized: 401,
+  forbidden: 403,
+  notFound: 404,
+  notImplemented: 501
+}
 
 export class RequestError extends Schema.TaggedError<RequestError>()("RequestError", {
   /** The name of the target. */
@@ -32,6 +39,8 @@ export interface Request<A> {
   /** Default: GET. */
   readonly method?: "POST"
   readonly path: string
+  /** Whether to ask for the same answer below `/data` first. A node of an older release lacks that route. */
+  readonly prefersDataRoute?: boolean | undefined
   readonly answer: Schema.Codec<A, unknown>
   /** In milliseconds. */
   readonly timeout: number
@@ -53,7 +62,7 @@ const optionsOf = (target: Exclude<Target, { readonly _tag: "Unresolved" }>, pat
   }
 }
 
-const exchange = (target: Target, { maxMebibytes = 4, method, path }: Request<unknown>) =>
+const exchangeOnce = (target: Target, { maxMebibytes = 4, method, path }: Request<unknown>) =>
   Effect.callback<{ readonly status: number; readonly body: string }, RequestError>((resume, signal) => {
     const fail = (problem: string) => resume(Effect.fail(new RequestError({ target: target.name, problem })))
     if (target._tag === "Unresolved") return fail("its name has no address")
@@ -85,6 +94,14 @@ const exchange = (target: Target, { maxMebibytes = 4, method, path }: Request<un
       onError(error as Error)
     }
   })
+
+const exchange = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
+  if (request.prefersDataRoute) {
+    const response = yield* exchangeOnce(target, { ...request, path: `/data${request.path}` })
+    if (response.status !== statusCodes.notFound) return response
+  }
+  return yield* exchangeOnce(target, request)
+})
 
 /**
  * Returns the body of a successful answer. The function follows no redirect, so the token reaches only the given host.

@@ -37,7 +37,7 @@ const openFile = Effect.fnUntraced(function*(path: string): Effect.fn.Return<Sin
   const partial = `${path}.${randomUUID()}.partial`
   const file = yield* Effect.acquireRelease(
     attempt(() => Fs.open(partial, "wx", 0o600)),
-    (opened) => Effect.ignore(attempt(() => opened.close().then(() => Fs.rm(partial, { force: true }))))
+    (opened) => Effect.ignore(attempt(() => opened.close().finally(() => Fs.rm(partial, { force: true }))))
   )
   // A link fails if its name exists, whereas a rename replaces the file. Some network drives have no links.
   const rename = Effect.suspend(() => existsSync(path) ? Effect.fail(exists) : attempt(() => Fs.rename(partial, path)))
@@ -74,13 +74,8 @@ export const backup = Command.make(
         const error = `${listNames(silent)} did not answer, and may have a map that the backup would lack.`
         return yield* problem(error, "Check the cluster with \"effect-gossip doctor\", and repeat the backup.")
       }
-      const cutOff = cluster.overview.reports.find(({ document }) => document.omitted?.["collections"] !== undefined)
-      if (cutOff !== undefined) {
-        const { collections, name } = cutOff.document
-        const error =
-          `${name} has more than ${collections.length} collections, and its status does not list the others.`
-        return yield* problem(error, "Back up a copy of its folder instead.")
-      }
+      const incomplete = LocalNodes.findIncomplete(cluster.members)
+      if (incomplete !== undefined) return yield* incomplete
       const sources = yield* Effect.forEach(
         LocalNodes.allNames(cluster),
         (name) => Effect.map(LocalNodes.nodeWith(cluster, name), (node) => ({ name, node }))

@@ -1,7 +1,7 @@
 /** The command `dashboard`, which serves a web page about the cluster until the user presses Ctrl-C. */
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import * as DashboardServer from "../dashboardServer.ts"
+import { portFlag } from "../dashboardPort.ts"
 import { askAll } from "../gather.ts"
 import * as Interruption from "../interruption.ts"
 import * as Output from "../output.ts"
@@ -9,13 +9,15 @@ import * as Targets from "../targets.ts"
 
 export const dashboard = Command.make(
   "dashboard",
-  { port: DashboardServer.portFlag("port"), ...Targets.flags({ defaultTimeoutSeconds: 2 }) },
+  { port: portFlag("port"), ...Targets.flags({ defaultTimeoutSeconds: 2 }) },
   Effect.fnUntraced(
     function*({ port, ...flags }) {
       const source = yield* Targets.source(flags)
       // Ask the nodes once before serving, so that a wrong URL or token is reported in the terminal, and not on the
       // page.
       yield* askAll(source)
+      // Load the server only here, because its modules would slow the start of each other command.
+      const DashboardServer = yield* Effect.promise(() => import("../dashboardServer.ts"))
       const url = yield* DashboardServer.serve(source, port, { requiresToken: true })
       yield* Interruption.treatAsNormalEnd
       yield* Output.print({ url }, ({ url }, { paint }) => [

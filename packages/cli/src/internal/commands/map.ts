@@ -33,10 +33,9 @@ const list = Command.make(
   LocalNodes.flags,
   Effect.fnUntraced(function*(flags) {
     const cluster = yield* LocalNodes.findCluster(flags)
-    const copies = cluster.overview.reports.flatMap(({ document }) => LocalNodes.collectionsOf(document))
     const maps = LocalNodes.allNames(cluster).map((name) => {
-      const ofName = copies.filter((copy) => copy.name === name)
-      const { keys, kind } = ofName.find(({ isSynced }) => isSynced) ?? ofName[0]!
+      const ofName = cluster.members.flatMap(({ copies }) => copies.get(name) ?? [])
+      const { keys = null, kind } = ofName.find(({ isSynced }) => isSynced) ?? ofName[0]!
       return { name, kind, keys: kind === "Map" ? keys : null, members: LocalNodes.holdersOf(cluster, name) }
     })
     yield* Output.print({ maps }, ({ maps }, screen) =>
@@ -50,6 +49,8 @@ const list = Command.make(
           listNames(members)
         ])
       ))
+    const incomplete = LocalNodes.findIncomplete(cluster.members)
+    if (incomplete !== undefined) return yield* incomplete
   }, Output.reportFailure)
 ).pipe(Command.withDescription("List the maps and CRDTs of the cluster"))
 

@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as DataFile from "../data/dataFile.ts"
+import { KeyTally } from "../data/keyTally.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
 import * as Prefix from "../data/prefix.ts"
@@ -20,7 +21,10 @@ import * as Output from "../output.ts"
 const ownMapPrefix = "@effect-gossip/"
 
 /** A node handles a batch without a pause, so a batch must be small. */
-const maxBatch = { lines: 500, length: 1024 * 1024 }
+const maxBatchLines = 500
+
+/** The limit for the text of all unsent batches together, because a file can have lines of hundreds of maps. */
+const maxUnsentLength = 1024 * 1024
 
 interface Options {
   readonly maps: ReadonlyArray<string>
@@ -38,26 +42,33 @@ interface Batch {
   length: number
 }
 
-const counters = ["added", "overwritten", "kept", "expired", "merged"] as const
-type Totals = Record<typeof counters[number], number>
+type Totals = Record<"added" | "overwritten" | "kept" | "expired" | "merged", number>
 
 /** The findings of one pass over the file. */
 interface Pass {
-  readonly totals: Totals
-  /** For each name, the node that has got its lines, the number of new keys, and the room for them. */
-  readonly targets: Map<string, { readonly node: LocalNodes.LocalNode; added: number; room: number }>
+  /** For each name, the node that has got its lines, and the counts of its keys. */
+  readonly targets: Map<string, { readonly node: LocalNodes.LocalNode; readonly tally: KeyTally }>
   readonly missing: Map<string, Failure>
   readonly skipped: Set<string>
   badLines: number
+  expired: number
+  merged: number
 }
 
 const makePass = (): Pass => ({
-  totals: { added: 0, overwritten: 0, kept: 0, expired: 0, merged: 0 },
   targets: new Map(),
   missing: new Map(),
   skipped: new Set(),
-  badLines: 0
+  badLines: 0,
+  expired: 0,
+  merged: 0
 })
+
+const totalsOf = ({ expired, merged, targets }: Pass): Totals => {
+  const sum = (counter: keyof KeyTally["counts"]): number =>
+    Array.from(targets.values()).reduce((total, { tally }) => total + tally.counts[counter], 0)
+  return { added: sum("added"), overwritten: sum("overwritten"), kept: sum("kept"), expired, merged }
+}
 
 const nameOf = (line: DataRequests.Line): string => "map" in line ? line.map : line.crdt
 
@@ -77,6 +88,7 @@ const runPass = Effect.fnUntraced(function*(
   const advance = yield* showProgress(isCheck ? "Checked" : "Imported")
   const select = Prefix.select(options.prefix)
   const batches = new Map<string, Batch>()
+  let unsentLength = 0
 
   const reportBadLine = (line: number, cause: string) => {
     pass.badLines++
@@ -84,7 +96,8 @@ const runPass = Effect.fnUntraced(function*(
     return Effect.andThen(eraseProgress, note)
   }
 
-  const send = Effect.fnUntraced(function*({ isBackup, lines, name, numbers }: Batch) {
+  const send = Effect.fnUntraced(function*({ isBackup, length, lines, name, numbers }: Batch) {
+    unsentLength -= length
     batches.delete(name)
     const found = yield* Effect.result(LocalNodes.nodeWith(cluster, name))
     if (Result.isFailure(found)) {
@@ -95,11 +108,15 @@ const runPass = Effect.fnUntraced(function*(
     const request = { _tag: "Import", name, lines, isCheck, isBackup, ifAbsent, overwriteUnreadable } as const
     const outcome = yield* LocalNodes.ask(node, request)
     for (const { index, problem: cause } of outcome.problems) yield* reportBadLine(numbers[index]!, cause)
-    for (const counter of counters) pass.totals[counter] += outcome[counter]
-    const added = (pass.targets.get(name)?.added ?? 0) + outcome.added
-    pass.targets.set(name, { node, added, room: outcome.room ?? Infinity })
+    const tally = pass.targets.get(name)?.tally ?? new KeyTally(outcome.room ?? Infinity)
+    tally.add(outcome)
+    pass.targets.set(name, { node, tally })
+    pass.expired += outcome.expired
+    pass.merged += outcome.merged
     advance(lines.length)
   })
+
+  const sendAll = Effect.suspend(() => Effect.forEach([...batches.values()], send, { discard: true }))
 
   const onItems = Effect.fnUntraced(function*(items: ReadonlyArray<DataFile.Item>, isBackup: boolean) {
     const wanted: Array<DataFile.Item & { readonly entry: DataRequests.Line }> = []
@@ -115,12 +132,14 @@ const runPass = Effect.fnUntraced(function*(
       batch.lines.push(entry)
       batch.numbers.push(number)
       batch.length += length
-      if (batch.lines.length >= maxBatch.lines || batch.length >= maxBatch.length) yield* send(batch)
+      unsentLength += length
+      if (batch.lines.length >= maxBatchLines) yield* send(batch)
+      if (unsentLength >= maxUnsentLength) yield* sendAll
     }
   })
 
   yield* DataFile.forEachItems(path, onItems)
-  yield* Effect.forEach([...batches.values()], send, { discard: true })
+  yield* sendAll
 }, Effect.scoped)
 
 /** Returns the reason for which nothing may be written, if there is one. */
@@ -136,13 +155,23 @@ const findObstacle = ({ badLines, missing, targets }: Pass, { maps, prefix }: Op
     const selection = Option.isSome(prefix) ? " with this prefix" : ""
     return problem(`The file has no entry of ${listNames(absent)}${selection}. Nothing was written.`)
   }
-  const [name, full] = [...targets].find(([, { added, room }]) => added > room) ?? []
+  const [name, full] = [...targets].find(([, { tally }]) => tally.counts.added > Math.max(tally.room, 0)) ?? []
   if (full === undefined) return undefined
-  const error = `${name} has room for ${entries(full.room)}, but the file adds ${
-    number(full.added)
+  const { counts, room } = full.tally
+  const error = `${name} has room for ${entries(Math.max(room, 0))}, but the file adds up to ${
+    number(counts.added)
   }. Nothing was written.`
   return problem(error, "Raise the map's maxKeys.")
 }
+
+/** Checks the whole file, and fails if nothing may be written. */
+const check = Effect.fnUntraced(function*(cluster: LocalNodes.Cluster, path: string, options: Options) {
+  const pass = makePass()
+  yield* runPass(cluster, path, options, { isCheck: true, pass })
+  const obstacle = findObstacle(pass, options)
+  if (obstacle !== undefined) return yield* obstacle
+  return { totals: totalsOf(pass), skipped: [...pass.skipped] }
+})
 
 interface Summary extends Totals {
   readonly isDryRun: boolean
@@ -186,21 +215,24 @@ export const mapImport = Command.make(
     function*({ file, isDryRun, ...options }) {
       const path = yield* DataFile.makeRereadable(file)
       const cluster = yield* LocalNodes.findCluster(options)
-      const check = makePass()
-      yield* runPass(cluster, path, options, { isCheck: true, pass: check })
-      const obstacle = findObstacle(check, options)
-      if (obstacle !== undefined) return yield* obstacle
-      const skipped = [...check.skipped]
-      if (isDryRun) return yield* Output.print({ ...check.totals, isDryRun, skipped }, showSummary)
+      const checked = yield* check(cluster, path, options)
+      const { skipped } = checked
+      if (isDryRun) return yield* Output.print({ ...checked.totals, isDryRun, skipped }, showSummary)
 
       const pass = makePass()
-      yield* Effect.mapError(runPass(cluster, path, options, { isCheck: false, pass }), ({ error, reason }) => {
-        const written = entries(pass.totals.added + pass.totals.overwritten)
-        return new Failure({ reason, error: `${error} The import has stopped after ${written}.`, remedy: "Repeat it." })
-      })
+      const describeStop = (): string => {
+        const { added, overwritten } = totalsOf(pass)
+        return `The import has stopped after at least ${entries(added + overwritten)}.`
+      }
+      yield* runPass(cluster, path, options, { isCheck: false, pass }).pipe(
+        Effect.mapError(({ error, reason }) =>
+          new Failure({ reason, error: `${error} ${describeStop()}`, remedy: "Repeat it." })
+        ),
+        Effect.onInterrupt(() => Output.note({ error: describeStop(), remedy: "Repeat it." }, Output.showFailure))
+      )
       if (pass.badLines > 0) return yield* problem("The file has changed during the import.", "Repeat the import.")
       yield* Effect.forEach(pass.targets, ([name, { node }]) => LocalNodes.awaitStable(node, name), { discard: true })
-      yield* Output.print({ ...pass.totals, isDryRun, skipped }, showSummary)
+      yield* Output.print({ ...totalsOf(pass), isDryRun, skipped }, showSummary)
     },
     Effect.scoped,
     Output.reportFailure

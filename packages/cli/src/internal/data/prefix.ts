@@ -9,7 +9,10 @@ import { Failure } from "../failure.ts"
 export const flag = Flag.String("prefix").pipe(
   Flag.withDescription(`Only the keys that begin with this text, or with these elements, such as '["acme"]'`),
   // An unset variable of a shell would otherwise select all keys.
-  Flag.filter((text) => !/^(|""|\[\s*\])$/.test(text), () => "Expected a prefix that is not empty."),
+  Flag.filter(
+    (text) => text !== "" && !/^\s*(""|\[\s*\])\s*$/.test(text),
+    () => "Expected a prefix that is not empty."
+  ),
   Flag.optional
 )
 

@@ -4,6 +4,7 @@ import type { Scope } from "effect/Scope"
 import { fstatSync, writeFileSync } from "node:fs"
 import * as Escape from "../escape.ts"
 import type { Failure } from "../failure.ts"
+import * as StandardOutput from "../standardOutput.ts"
 import { problem } from "./lines.ts"
 
 const cannotWrite = ({ message }: Error): Failure => problem(`Cannot write the output: ${message}.`)
@@ -17,9 +18,7 @@ export const printLines = (lines: ReadonlyArray<string>): Effect.Effect<void, Fa
     if (fstatSync(stdout.fd).isFile()) {
       return Effect.try({ try: () => writeFileSync(stdout.fd, text), catch: (error) => cannotWrite(error as Error) })
     }
-    return Effect.callback<void, Failure>((resume) => {
-      stdout.write(text, (error) => resume(error ? Effect.fail(cannotWrite(error)) : Effect.void))
-    })
+    return Effect.mapError(StandardOutput.write(text), cannotWrite)
   })
 
 export const number = (count: number): string => count.toLocaleString("en")

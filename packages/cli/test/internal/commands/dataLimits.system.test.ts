@@ -6,8 +6,10 @@ import { type Machine, makeMachine, parseLines } from "../../gateways.ts"
 
 const main = Path.join(import.meta.dirname, "../../../src/internal/main.ts")
 
+const collectionsProgram = Path.join(import.meta.dirname, "../../fixtures/collections.ts")
+
 const startWith = async (collections: string): Promise<Machine> => {
-  const machine = makeMachine(Path.join(import.meta.dirname, "../../fixtures/collections.ts"))
+  const machine = makeMachine(collectionsProgram)
   await machine.start({ COLLECTIONS: collections })
   return machine
 }
@@ -22,10 +24,37 @@ describe("map and backup", { timeout: 120_000 }, () => {
     expect(await succeed("map", "list")).not.toContain("Online")
   })
 
-  it("make no backup if a member has more collections than its status lists", async () => {
-    const { path, run } = await startWith("many")
-    expect(await run("backup", "monday")).toMatchObject({ code: 1, err: expect.stringContaining("more than 256") })
-    expect(Fs.existsSync(path("monday"))).toBe(false)
+  it("reach the maps that the status omits, and make no backup if only another machine has one of them", async () => {
+    const { path, run, start, succeed } = makeMachine(collectionsProgram)
+    const many = { COLLECTIONS: "many", MAPS: "300" }
+    await start(many)
+    await succeed("map", "set", "Map299", "a", "b")
+    // Without a socket, a member is as far from the command as one of another machine.
+    await start({ ...many, NO_SOCKET: "1" })
+    expect(parseLines(await succeed("backup", "monday", "--json"))[0]).toMatchObject({
+      count: 1,
+      names: { length: 301 }
+    })
+    expect(await succeed("map", "import", "monday")).toContain("1 overwritten")
+
+    await start({ ...many, MAPS: "301", NO_SOCKET: "1" })
+    const failed = { code: 1, err: expect.stringContaining("No node of this machine has Map300") }
+    expect(await run("backup", "tuesday")).toMatchObject(failed)
+    expect(Fs.existsSync(path("tuesday"))).toBe(false)
+  })
+
+  it("count a repeated key once, within a batch and across batches", async () => {
+    const { path, succeed } = await startWith("map")
+    const others = Array.from({ length: 600 }, (_, index) => userLine({ id: index + 1 }))
+    const lines = [userLine({ id: 0 }, "first"), userLine({ id: 0 }, "second"), ...others, userLine({ id: 0 }, "last")]
+    Fs.writeFileSync(path("users"), lines.join(""))
+    const counts = async (...flags: ReadonlyArray<string>) =>
+      parseLines(await succeed("map", "import", "users", "--json", ...flags))[0]
+    expect.soft(await counts("--dry-run")).toMatchObject({ added: 601, overwritten: 0 })
+    expect.soft(await counts("--if-absent")).toMatchObject({ added: 601, kept: 0 })
+    expect.soft(await succeed("map", "get", "Users", `{"id":0}`)).toBe(`"first"\n`)
+    expect.soft(await counts()).toMatchObject({ added: 0, overwritten: 601 })
+    expect(await succeed("map", "get", "Users", `{"id":0}`)).toBe(`"last"\n`)
   })
 
   it("restore a backup of empty maps, but refuse an empty file", async () => {

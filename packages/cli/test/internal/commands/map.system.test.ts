@@ -34,7 +34,9 @@ describe("map", { timeout: 120_000 }, () => {
       [["set", "gw/Bans", "eve", `{"why":"spam"}`, "--ttl", "30"], 2, "with its unit"],
       [["export", "gw/Rotes"], 1, "gw/Routes"],
       [["delete", "gw/Bans", "--prefix", "", "--yes"], 2, "not empty"],
-      [["delete", "gw/Routes", "--prefix", "[]", "--yes"], 2, "not empty"]
+      [["delete", "gw/Routes", "--prefix", "[]", "--yes"], 2, "not empty"],
+      [["delete", "gw/Routes", "--prefix", " [] ", "--yes"], 2, "not empty"],
+      [["delete", "gw/Bans", "--prefix", `"" `, "--yes"], 2, "not empty"]
     ]
     for (const [args, code, text] of mistakes) {
       expect(await run("map", ...args)).toMatchObject({ code, out: "", err: expect.stringContaining(text) })

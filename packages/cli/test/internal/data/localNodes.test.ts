@@ -3,8 +3,9 @@ import { expect, it } from "vitest"
 import { type Cluster, type LocalNode, nodeWith } from "../../../src/internal/data/localNodes.ts"
 
 const node = (name: string, startedAt: number, isSynced: boolean): LocalNode => {
-  const collections = [{ name: "Users", kind: "Map", isSynced, keys: 0, changes: 0 }]
-  return { name, socket: name, timeout: 1000, document: { startedAt, collections } as unknown as LocalNode["document"] }
+  const copies = new Map([["Users", { name: "Users", kind: "Map", isSynced, keys: 0 }]])
+  const document = { startedAt } as LocalNode["document"]
+  return { name, socket: name, timeout: 1000, copies, isComplete: true, document }
 }
 
 it("chooses the synced node that has started last, because an upgrade begins with new processes", () => {

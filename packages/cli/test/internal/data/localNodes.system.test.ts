@@ -1,0 +1,60 @@
+import { once } from "node:events"
+import * as Fs from "node:fs"
+import * as Http from "node:http"
+import * as Path from "node:path"
+import { text } from "node:stream/consumers"
+import { expect, it, onTestFinished } from "vitest"
+import { type Machine, makeMachine } from "../../gateways.ts"
+
+/** Starts a node with that many maps behind a proxy, which records the paths of the requests. */
+const startBehindProxy = async (maps: number, release: "Current" | "WithoutList") => {
+  const machine: Machine = makeMachine(Path.join(import.meta.dirname, "../../fixtures/collections.ts"))
+  await machine.start({ COLLECTIONS: "many", MAPS: `${maps}` })
+  const [socket] = Fs.globSync(machine.path("l/**/*.sock"))
+  const socketPath = machine.path("node")
+  Fs.renameSync(socket!, socketPath)
+  const paths: Array<string> = []
+  const proxy = Http.createServer(async (request, response) => {
+    const { method, url: path = "" } = request
+    const body = await text(request)
+    paths.push(path)
+    if (release === "WithoutList" && path.startsWith("/data/")) {
+      response.writeHead(404).end()
+    } else if (release === "WithoutList" && body.includes(`"List"`)) {
+      response.end(`{"ending":"Refused","problem":"Expected another request"}\n`)
+    } else {
+      Http.request({ socketPath, method, path, agent: false }, async (answer) => {
+        const json = await text(answer)
+        response.end(release === "Current" ? json : json.replace(`"omittedCollections"`, `"unknown"`))
+      }).end(body)
+    }
+  })
+  await once(proxy.listen(socket), "listening")
+  onTestFinished(() => {
+    proxy.close()
+  })
+  return { ...machine, paths }
+}
+
+// On Windows, the socket is a named pipe, which cannot be renamed.
+const test = it.skipIf(process.platform === "win32")
+
+test("uses no route for which the node must load Effect's HTTP modules", { timeout: 120_000 }, async () => {
+  const { paths, succeed } = await startBehindProxy(0, "Current")
+  await succeed("map", "export", "Users")
+  expect(paths).toEqual(["/data/status", "/data"])
+})
+
+test(
+  "reads the listed maps of an older node, but makes no backup that lacks others",
+  { timeout: 120_000 },
+  async () => {
+    const { path, run, succeed } = await startBehindProxy(300, "WithoutList")
+    const failed = { code: 1, err: expect.stringContaining("cannot list all maps") }
+    const list = await run("map", "list", "--json")
+    expect(list).toMatchObject(failed)
+    await succeed("map", "export", JSON.parse(list.out).maps[0].name)
+    expect(await run("backup", "monday")).toMatchObject(failed)
+    expect(Fs.existsSync(path("monday"))).toBe(false)
+  }
+)
