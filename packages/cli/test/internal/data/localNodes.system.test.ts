@@ -14,10 +14,12 @@ const startBehindProxy = async (maps: number, release: "Current" | "WithoutList"
   const socketPath = machine.path("node")
   Fs.renameSync(socket!, socketPath)
   const paths: Array<string> = []
+  const keptOpen: Array<string> = []
   const proxy = Http.createServer(async (request, response) => {
     const { method, url: path = "" } = request
     const body = await text(request)
     paths.push(path)
+    if (response.shouldKeepAlive) keptOpen.push(path)
     if (release === "WithoutList" && path.startsWith("/data/")) {
       response.writeHead(404).end()
     } else if (release === "WithoutList" && body.includes(`"List"`)) {
@@ -33,7 +35,7 @@ const startBehindProxy = async (maps: number, release: "Current" | "WithoutList"
   onTestFinished(() => {
     proxy.close()
   })
-  return { ...machine, paths }
+  return { ...machine, keptOpen, paths }
 }
 
 // On Windows, the socket is a named pipe, which cannot be renamed.
@@ -58,3 +60,9 @@ test(
     expect(Fs.existsSync(path("monday"))).toBe(false)
   }
 )
+
+test("asks the node to keep the connection open after its answer", { timeout: 120_000 }, async () => {
+  const { keptOpen, succeed } = await startBehindProxy(0, "Current")
+  await succeed("map", "export", "Users")
+  expect(keptOpen).toContain("/data")
+})
