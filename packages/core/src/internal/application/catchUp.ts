@@ -3,7 +3,7 @@
  *
  * A subscriber has _caught up_ when it has taken all events that were in its buffer at the end of the first sync, or at
  * the subscription if that came later. After `Lagged`, it must catch up again. Later changes do not count, so a steady
- * load cannot keep a subscriber behind. The stream marks that point with the element `caughtUp`:
+ * load cannot keep a subscriber behind. The source marks that point with the element `caughtUp`:
  *
  * ```text
  * Set a, Set b, caughtUp, Set c, Lagged, Set a, Set b, Set c, caughtUp
@@ -11,10 +11,12 @@
  *
  * A listener handles one element after another, so its handler has finished all earlier events when the marker arrives.
  */
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
-import * as Stream from "effect/Stream"
-import type { GossipError, PermanentFailure } from "../errors/gossipError.ts"
-import { batchSize, type Buffer, type Subscriptions } from "./subscription.ts"
+import type * as Scheduler from "effect/Scheduler"
+import { type Ended, fail, type GossipError, type PermanentFailure } from "../errors/gossipError.ts"
+import type { Batch, EventSource } from "./eventSource.ts"
+import { batchSize, type Buffer, Subscriber, type Subscriptions } from "./subscription.ts"
 
 export const caughtUp: unique symbol = Symbol("caughtUp")
 
@@ -24,13 +26,17 @@ export type CaughtUp = typeof caughtUp
 export interface FirstSync {
   readonly isSynced: () => boolean
   /** Waits for the first sync. Fails if the collection ends before. */
-  readonly eventually: Effect.Effect<void, Error>
+  readonly eventually: Effect.Effect<void, { readonly reason: Ended | { readonly _tag: "CollectionClosed" } }>
 }
 
 /** The changes of a collection. `A` is an event in a buffer, and `B` is an event for the application. */
 export interface Feed<A, B> {
   readonly subscriptions: Subscriptions<A>
   readonly firstSync: FirstSync
+  /** Whether a listener subscribes only after the first sync. */
+  readonly waitForSync: boolean
+  /** A closed collection has no entries, so its events are hidden: each key would seem to be deleted. */
+  readonly isClosed: () => boolean
   /** Returns a buffer that has an event for each current entry, and that emits its oldest events first. */
   readonly makeBuffer: () => Buffer<A>
   readonly read: (events: ReadonlyArray<A>) => Effect.Effect<ReadonlyArray<B>>
@@ -84,36 +90,68 @@ class MarkingBuffer<A> implements Buffer<A, A | CaughtUp> {
   }
 }
 
-/** Returns the events of a feed, with `caughtUp` after the existing entries, and again after each `Lagged`. */
-export const streamWithCatchUp = <A, B>(
-  { firstSync, isLagged, makeBuffer, read, subscriptions }: Feed<A, B>
-): Stream.Stream<B | CaughtUp, GossipError<PermanentFailure>> =>
-  Stream.unwrap(Effect.gen(function*() {
-    const scope = yield* Effect.scope
+type MarkingSubscriber<A, B> = Subscriber<A, B | CaughtUp, never, never, A | CaughtUp, MarkingBuffer<A>>
 
-    const readBatch = (batch: ReadonlyArray<A | CaughtUp>): Effect.Effect<ReadonlyArray<B | CaughtUp>> => {
-      if (batch[0] === caughtUp) return Effect.succeed([caughtUp])
-      const events = batch as ReadonlyArray<A>
-      const hasLagged = isLagged !== undefined && events.some(isLagged)
-      return hasLagged ? Effect.andThen(markAfterSync, read(events)) : read(events)
-    }
+/** Emits the events of a feed, with `caughtUp` after the existing entries, and again after each `Lagged`. */
+export class FeedSource<A, B> implements EventSource<B | CaughtUp, GossipError<PermanentFailure>> {
+  readonly #feed: Feed<A, B>
+  readonly #dispatcher: Scheduler.SchedulerDispatcher
+  readonly #onEnd: Effect.Effect<void>
+  /** Made by the first pull. */
+  #subscriber: MarkingSubscriber<A, B> | undefined
 
-    // Fill the buffer and add the subscriber in the same step, so that no event is lost or repeated.
-    const open = Effect.withFiber((fiber) => {
-      const buffer = new MarkingBuffer(makeBuffer())
-      return Effect.succeed({ buffer, ...subscriptions.open(buffer, fiber.currentDispatcher, readBatch) })
+  /** @param onEnd runs when the listener has ended */
+  constructor(feed: Feed<A, B>, dispatcher: Scheduler.SchedulerDispatcher, onEnd: Effect.Effect<void>) {
+    this.#feed = feed
+    this.#dispatcher = dispatcher
+    this.#onEnd = onEnd
+  }
+
+  pull(): Batch<B | CaughtUp, GossipError<PermanentFailure>> {
+    if (this.#subscriber !== undefined) return this.#subscriber.pull()
+    const { firstSync, waitForSync } = this.#feed
+    if (!waitForSync || firstSync.isSynced()) return this.#subscribe()
+    return Effect.matchEffect(firstSync.eventually, {
+      onSuccess: () => this.#subscribe(),
+      onFailure: ({ reason }): Batch<never, GossipError<PermanentFailure>> =>
+        reason._tag === "PermanentFailure" ? fail(reason) : Cause.done()
     })
-    const { buffer, stream, wake } = yield* Effect.acquireRelease(open, ({ close }) => Effect.sync(close))
+  }
 
+  unsubscribe(): void {
+    this.#subscriber?.unsubscribe()
+  }
+
+  release(): Effect.Effect<void> {
+    return this.#onEnd
+  }
+
+  #subscribe(): Batch<B | CaughtUp, GossipError<PermanentFailure>> {
+    // Fill the buffer and add the subscriber in the same step, so that no event is lost or repeated.
+    const buffer = new MarkingBuffer(this.#feed.makeBuffer())
+    this.#subscriber = new Subscriber(this.#feed.subscriptions, buffer, this.#dispatcher, this.#read.bind(this))
+    return Effect.flatMap(this.#markAfterSync(buffer), () => this.pull())
+  }
+
+  #read(batch: ReadonlyArray<A | CaughtUp>, buffer: MarkingBuffer<A>): Effect.Effect<ReadonlyArray<B | CaughtUp>> {
+    const { isClosed, isLagged, read } = this.#feed
+    if (batch[0] === caughtUp) return Effect.succeed(isClosed() ? [] : [caughtUp])
+    const events = batch as ReadonlyArray<A>
+    const values = Effect.map(read(events), (values) => isClosed() ? [] : values)
+    const hasLagged = isLagged !== undefined && events.some(isLagged)
+    return hasLagged ? Effect.andThen(this.#markAfterSync(buffer), values) : values
+  }
+
+  #markAfterSync(buffer: MarkingBuffer<A>): Effect.Effect<unknown> {
+    const { firstSync } = this.#feed
     const mark = Effect.sync(() => {
       buffer.mark()
-      wake()
+      this.#subscriber?.wake()
     })
-    const markAfterSync: Effect.Effect<void> = Effect.suspend(() => {
+    return Effect.suspend((): Effect.Effect<unknown> => {
       if (firstSync.isSynced()) return mark
       buffer.unmark()
-      return firstSync.eventually.pipe(Effect.andThen(mark), Effect.ignore, Effect.forkIn(scope), Effect.asVoid)
+      return firstSync.eventually.pipe(Effect.andThen(mark), Effect.ignore, Effect.forkChild)
     })
-    yield* markAfterSync
-    return stream
-  }))
+  }
+}

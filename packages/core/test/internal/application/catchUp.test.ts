@@ -1,25 +1,33 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Latch, Stream } from "effect"
-import { caughtUp, streamWithCatchUp } from "../../../src/internal/application/catchUp.ts"
+import { Effect, Latch } from "effect"
+import { caughtUp, FeedSource } from "../../../src/internal/application/catchUp.ts"
 import { Subscriptions } from "../../../src/internal/application/subscription.ts"
 
 /** Subscribes to a collection with the entries a and b. Its buffer emits one event at a time. */
 const subscribe = Effect.fnUntraced(function*(synced: Latch.Latch) {
   const subscriptions = new Subscriptions<string>()
   const queued = ["a", "b"]
-  const pull = yield* Stream.toPull(streamWithCatchUp<string, string>({
-    subscriptions,
-    firstSync: { isSynced: () => synced.isOpen(), eventually: synced.await },
-    makeBuffer: () => ({
-      get size() {
-        return queued.length
-      },
-      add: (event) => event === "Lagged" ? queued.splice(0, Infinity, event, "a", "b") : queued.push(event),
-      take: () => queued.splice(0, 1)
-    }),
-    read: Effect.succeed,
-    isLagged: (event) => event === "Lagged"
-  }))
+  const dispatcher = yield* Effect.withFiber((fiber) => Effect.succeed(fiber.currentDispatcher))
+  const source = new FeedSource<string, string>(
+    {
+      subscriptions,
+      waitForSync: false,
+      isClosed: () => false,
+      firstSync: { isSynced: () => synced.isOpen(), eventually: synced.await },
+      makeBuffer: () => ({
+        get size() {
+          return queued.length
+        },
+        add: (event) => event === "Lagged" ? queued.splice(0, Infinity, event, "a", "b") : queued.push(event),
+        take: () => queued.splice(0, 1)
+      }),
+      read: Effect.succeed,
+      isLagged: (event) => event === "Lagged"
+    },
+    dispatcher,
+    Effect.void
+  )
+  const pull = Effect.suspend(() => source.pull())
   const take = (count: number) => Effect.map(Effect.replicateEffect(pull, count), (batches) => batches.flat())
   return { subscriptions, queued, take }
 })

@@ -1,0 +1,64 @@
+/**
+ * Makes the context of a listener's fiber, which has the services of the caller of `listen` except its scope and its span.
+ *
+ * `Context.omit` copies all services, and that copy is larger than the rest of a listener. But the callers in a server
+ * differ in only a few services, such as their request. So listeners share one context with the services that their
+ * callers have in common, and each listener adds only its other services. The sharing changes no lookup.
+ */
+import * as Context from "effect/Context"
+import * as Scope from "effect/Scope"
+import * as Tracer from "effect/Tracer"
+
+/** How many services can be added to a context before Effect copies it: the default `maxDepth` of `Context.makeUnsafe`. */
+const maxAddedServices = 8
+
+/**
+ * The shared services can only become fewer, because a service of one request must not cause a new copy. So the sharing
+ * starts afresh after this many listeners, or a few unusual callers would make all later listeners larger.
+ */
+const listenersPerGroup = 256
+
+/** Without the span of the caller, because all events of the listener would otherwise form one endless trace. */
+const omitScopeAndSpan = Context.omit(Scope.Scope, Tracer.ParentSpan)
+
+/** Listeners that have started one after another. */
+interface Group {
+  /** The services that all their callers have had. */
+  common: Context.Context<never>
+  size: number
+}
+
+/** The reference is weak, so that the services can be collected with the listeners. */
+let latestGroup: WeakRef<Group> | undefined
+
+export interface ListenerContext {
+  /** The listener must keep this object, or later listeners cannot share its services. */
+  readonly shared: object
+  /** All services of the listener. There is room to add one more without a copy. */
+  readonly services: Context.Context<never>
+}
+
+const startGroup = (services: Context.Context<never>): ListenerContext => {
+  const group: Group = { common: services, size: 1 }
+  latestGroup = new WeakRef(group)
+  return { shared: group, services }
+}
+
+export const makeListenerContext = (caller: Context.Context<never>): ListenerContext => {
+  const services = omitScopeAndSpan(caller)
+  const group = latestGroup?.deref()
+  if (group === undefined || group.size === listenersPerGroup) return startGroup(services)
+
+  const known = group.common.mapUnsafe
+  const own = new Map<string, unknown>()
+  for (const [key, service] of services.mapUnsafe) {
+    const isCommon = known.has(key) && Object.is(known.get(key), service)
+    if (!isCommon) own.set(key, service)
+  }
+  if (own.size >= maxAddedServices) return startGroup(services)
+
+  const hasAllKnown = services.mapUnsafe.size - own.size === known.size
+  if (!hasAllKnown) group.common = Context.makeUnsafe(new Map([...services.mapUnsafe].filter(([key]) => !own.has(key))))
+  group.size++
+  return { shared: group, services: Context.merge(group.common, Context.makeUnsafe(own)) }
+}
