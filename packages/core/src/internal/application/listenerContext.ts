@@ -28,26 +28,23 @@ interface Group {
   size: number
 }
 
-/** The reference is weak, so that the services can be collected with the listeners. */
-let latestGroup: WeakRef<Group> | undefined
+/** The group that the next listener of an owner may join. It keeps the services of at most one caller in memory. */
+const latestGroups = new WeakMap<object, Group>()
 
-export interface ListenerContext {
-  /** The listener must keep this object, or later listeners cannot share its services. */
-  readonly shared: object
-  /** All services of the listener. There is room to add one more without a copy. */
-  readonly services: Context.Context<never>
+const startGroup = (owner: object, services: Context.Context<never>): Context.Context<never> => {
+  latestGroups.set(owner, { common: services, size: 1 })
+  return services
 }
 
-const startGroup = (services: Context.Context<never>): ListenerContext => {
-  const group: Group = { common: services, size: 1 }
-  latestGroup = new WeakRef(group)
-  return { shared: group, services }
-}
-
-export const makeListenerContext = (caller: Context.Context<never>): ListenerContext => {
+/**
+ * Returns the services of a listener. There is room to add one more without a copy.
+ *
+ * @param owner stands for the listeners that may share services, such as those of one node
+ */
+export const makeListenerContext = (owner: object, caller: Context.Context<never>): Context.Context<never> => {
   const services = omitScopeAndSpan(caller)
-  const group = latestGroup?.deref()
-  if (group === undefined || group.size === listenersPerGroup) return startGroup(services)
+  const group = latestGroups.get(owner)
+  if (group === undefined || group.size === listenersPerGroup) return startGroup(owner, services)
 
   const known = group.common.mapUnsafe
   const own = new Map<string, unknown>()
@@ -55,10 +52,10 @@ export const makeListenerContext = (caller: Context.Context<never>): ListenerCon
     const isCommon = known.has(key) && Object.is(known.get(key), service)
     if (!isCommon) own.set(key, service)
   }
-  if (own.size >= maxAddedServices) return startGroup(services)
+  if (own.size >= maxAddedServices) return startGroup(owner, services)
 
   const hasAllKnown = services.mapUnsafe.size - own.size === known.size
   if (!hasAllKnown) group.common = Context.makeUnsafe(new Map([...services.mapUnsafe].filter(([key]) => !own.has(key))))
   group.size++
-  return { shared: group, services: Context.merge(group.common, Context.makeUnsafe(own)) }
+  return Context.merge(group.common, Context.makeUnsafe(own))
 }

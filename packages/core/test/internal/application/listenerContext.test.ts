@@ -15,7 +15,7 @@ describe("the context of a listener", () => {
       Context.add(Scope.Scope, Scope.makeUnsafe()),
       Context.add(Tracer.ParentSpan, Tracer.externalSpan({ traceId: "t", spanId: "s" }))
     )
-    assert.deepStrictEqual(servicesOf(makeListenerContext(caller).services), { a: 1 })
+    assert.deepStrictEqual(servicesOf(makeListenerContext({}, caller)), { a: 1 })
   })
 
   it("has exactly the services of its own caller, whichever listeners start before and after it", () => {
@@ -33,15 +33,15 @@ describe("the context of a listener", () => {
       numbered(19, "x")
     ]
     const sequence = callers.flatMap((a) => callers.flatMap((b) => callers.flatMap((c) => [a, b, c])))
-    const contexts = sequence.map((services) => makeListenerContext(contextOf(services)))
-    expect(contexts.map(({ services }) => servicesOf(services))).toStrictEqual(sequence)
+    const owner = {}
+    const contexts = sequence.map((services) => makeListenerContext(owner, contextOf(services)))
+    expect(contexts.map(servicesOf)).toStrictEqual(sequence)
   })
 
-  it("is shared among callers that differ in their request", () => {
-    const contexts = Array.from(
-      { length: 1000 },
-      (_, index) => makeListenerContext(contextOf({ ...numbered(30, "node"), request: Math.floor(index / 2) }))
-    )
-    assert.isAtMost(new Set(contexts.map(({ shared }) => shared)).size, 5)
+  it("is shared among callers with the same services, also after an unusual caller", () => {
+    const owner = {}
+    makeListenerContext(owner, contextOf(numbered(28, "node")))
+    const contexts = Array.from({ length: 1000 }, () => makeListenerContext(owner, contextOf(numbered(30, "node"))))
+    assert.isAtMost(new Set(contexts.slice(500)).size, 3)
   })
 })

@@ -1,13 +1,13 @@
 /** Tests what a listener keeps of the caller of `listen`, although the listeners of a service share much of their state. */
+import * as Gossip from "@effect-gossip/core/Gossip"
+import { LocalNode } from "@effect-gossip/core/LocalNode"
+import * as Presence from "@effect-gossip/core/Presence"
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import * as Topic from "@effect-gossip/core/Topic"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Context, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { AsyncLocalStorage } from "node:async_hooks"
-import * as Gossip from "../../../src/Gossip.ts"
-import { LocalNode } from "../../../src/node/LocalNode.ts"
-import * as Presence from "../../../src/presence/Presence.ts"
-import * as ReplicatedMap from "../../../src/replication/ReplicatedMap.ts"
-import * as Topic from "../../../src/topic/Topic.ts"
 
 const schemas = { key: Schema.String, value: Schema.Int }
 class Views extends Topic.Service<Views>()("Views", { payload: Schema.Int, capacity: 2 }) {}
