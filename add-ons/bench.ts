@@ -18,6 +18,7 @@ import * as durable from "./cluster/bench/durable/measure.ts"
 import { idle } from "./cluster/bench/idle/experiments.ts"
 import * as watch from "./cluster/bench/watch/measure.ts"
 import * as soak from "./examples/chat/bench/measure.ts"
+import { listenersCommand } from "./promises/bench/listeners/command.ts"
 import * as promises from "./promises/bench/measure.ts"
 import { operationsCommand } from "./promises/bench/operations/command.ts"
 import * as limiting from "./services/bench/limiter.ts"
@@ -174,6 +175,7 @@ const bench = Command.make("bench").pipe(
     serving,
     promising,
     operationsCommand,
+    listenersCommand,
     soaking
   ])
 )
