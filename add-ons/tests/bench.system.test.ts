@@ -25,6 +25,15 @@ describe("pnpm add-ons bench", () => {
     assert.strictEqual(status, holds ? 0 : 1, stderr)
   }, 120_000)
 
+  it.runIf(hasRedis)("operations prints a row for each size, with each interface", () => {
+    const { status, stderr, stdout } = bench("operations", "--only", "get", "--rounds", "1", "--millis", "1", "--json")
+    assert.isNotEmpty(stdout, stderr)
+    const { holds, rows } = JSON.parse(stdout.trim().split("\n").at(-1)!)
+    assert.deepStrictEqual(rows.map(({ scale }: { scale: number }) => scale), [1, 10])
+    for (const { effect, promises, redis } of rows) assert.isAbove(Math.min(effect, promises, redis), 0)
+    assert.strictEqual(status, holds ? 0 : 1, stderr)
+  }, 300_000)
+
   // The benchmark holds the targets. This test is too short for them, so it checks only that nothing is missing.
   it.runIf(hasRedis)("promises prints its three rows on the last line, and loses no broadcast or answer", () => {
     const args = ["--rounds", "1", "--millis", "100", "--kills", "1", "--idle-seconds", "0", "--json"]

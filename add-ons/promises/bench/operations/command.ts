@@ -22,21 +22,33 @@ type Interface = typeof interfaces[number]
 /** The microseconds of one call through each interface that has the operation. */
 type Row = { readonly name: Name; readonly scale: Scale } & { readonly [name in Interface]?: number }
 
-const measureScale = Effect.fnUntraced(
-  function*(scale: Scale, names: ReadonlyArray<Name>, url: string, command: string | undefined, turns: Turns) {
-    const cluster = `operations-${scale}`
-    const operations = {
-      effect: yield* withEffect(scale, cluster),
-      promises: yield* withPromises(scale, `${cluster}-promises`),
-      redis: yield* withRedis(scale, url),
-      command: command === undefined ? {} : withCommand(scale, cluster, command)
-    }
+const prepare = Effect.fnUntraced(function*(scale: Scale, url: string, command: string | undefined) {
+  const cluster = `operations-${scale}`
+  const operations: Record<Interface, Operations> = {
+    effect: yield* withEffect(scale, cluster),
+    promises: yield* withPromises(scale, `${cluster}-promises`),
+    // The path selects a database of Redis.
+    redis: yield* withRedis(scale, `${url}/${scale}`),
+    command: command === undefined ? {} : withCommand(scale, cluster, command)
+  }
+  return { scale, operations }
+})
+
+/** Both scales of an operation take turns too, so that the noise of the machine does not look like growth. */
+const measureRows = Effect.fnUntraced(
+  function*(names: ReadonlyArray<Name>, url: string, command: string | undefined, turns: Turns) {
+    const setups = yield* Effect.forEach(scales, (scale) => prepare(scale, url, command))
     const rows: Array<Row> = []
     for (const name of names) {
-      if (scale !== 1 && sizes[name] === "nothing") continue
-      yield* progress(`${name} ${describeSize(name, scale)}`)
-      const variants = Record.map(operations, (all: Operations) => all[name])
-      rows.push({ name, scale, ...yield* compare<Interface>(variants, turns) })
+      yield* progress(name)
+      const measured = setups.filter(({ scale }) => scale === 1 || sizes[name] !== "nothing")
+      const variants = measured.flatMap(({ operations, scale }) =>
+        interfaces.map((by) => [`${by} ${scale}`, operations[by][name]] as const)
+      )
+      const micros = yield* compare(Record.fromEntries(variants), turns)
+      for (const { scale } of measured) {
+        rows.push({ name, scale, ...Record.fromEntries(interfaces.map((by) => [by, micros[`${by} ${scale}`]])) })
+      }
     }
     return rows
   },
@@ -118,8 +130,7 @@ export const operationsCommand = Command.make(
       const { url } = yield* startRedis
       const names = Record.keys(sizes).filter((name) => only.includes(name))
       const command = only.includes("command") ? yield* installCommand(yield* Builds.ofWorkingTree) : undefined
-      const measured = yield* Effect.forEach(scales, (scale) => measureScale(scale, names, url, command, turns))
-      const rows = names.flatMap((name) => measured.flat().filter((row) => row.name === name))
+      const rows = yield* measureRows(names, url, command, turns)
       const misses = only.includes("misses") ? yield* measureMisses("misses") : undefined
       const checks = checksOf(rows, misses)
       const tables = [rowsTable(rows), ...checks.length > 0 ? [checksTable("The targets", checks)] : []]

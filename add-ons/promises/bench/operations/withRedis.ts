@@ -28,7 +28,6 @@ export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) 
     })
 
   yield* Effect.promise(async () => {
-    await redis.flushAll()
     await Promise.all([...hotKeys.map((key) => set(key)), set("large", Inputs.largeRoute)])
     await redis.hSet("entries", hashOf(Inputs.smallRoute))
     await redis.hSet("online", hashOf({ device: "phone" }))

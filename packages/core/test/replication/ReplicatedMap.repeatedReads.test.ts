@@ -1,7 +1,19 @@
 /** Tests that the cache of decoded values changes no result. Each test reads often enough to fill and to use a row. */
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Context, Effect, Exit, Fiber, Layer, Option, Schema, SchemaTransformation, Scope } from "effect"
+import {
+  Context,
+  DateTime,
+  Effect,
+  Exit,
+  Fiber,
+  Layer,
+  Option,
+  Predicate,
+  Schema,
+  SchemaTransformation,
+  Scope
+} from "effect"
 import * as Crdt from "../../src/crdt/Crdt.ts"
 import * as ReplicatedCrdt from "../../src/replication/ReplicatedCrdt.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
@@ -28,7 +40,7 @@ const expectReads = Effect.fnUntraced(function*<K, V>(map: ReplicatedMap.Replica
 
 /** Changes each object that can be reached from a value. */
 const spoil = (value: unknown): void => {
-  if (value instanceof Date) value.setTime(1)
+  if (Predicate.isDate(value)) value.setTime(1)
   else if (value instanceof Uint8Array) value.fill(0)
   else if (typeof value === "object" && value !== null) {
     Object.values(value).forEach(spoil)
@@ -43,7 +55,7 @@ const fields = {
 }
 class Thing extends Schema.Class<Thing>("Thing")(fields) {}
 const makeFields = () => ({
-  list: [{ at: new Date(5000) }],
+  list: [{ at: DateTime.toDate(DateTime.makeUnsafe(5000)) }],
   bytes: Uint8Array.of(1, 2),
   anything: JSON.parse(`{ "__proto__": { "inner": [1] }, "deep": [{}] }`) as unknown
 })
@@ -137,6 +149,16 @@ describe("repeated reads of a map", () => {
       })
   )
 
+  it.simulation("list text keys of any length and alphabet", alone, (sim) =>
+    Effect.gen(function*() {
+      const map = yield* open(sim, Schema.String, Schema.Int)
+      const keys = [0, 1, 23, 24, 255, 256].flatMap((length) =>
+        ["x", "\n", "é", "😀"].map((end) => "a".repeat(length) + end)
+      )
+      yield* map.setAll(["", ...keys].map((key) => [key, 1]))
+      assert.sameMembers([...yield* map.keys], ["", ...keys])
+    }))
+
   it.simulation("fail after the map has closed", alone, (sim) =>
     Effect.gen(function*() {
       const scope = yield* Scope.make()
@@ -157,6 +179,7 @@ describe("repeated reads of a map", () => {
       yield* expectReads(map, "a", { tokens: [5] })
       now = 10
       assert.strictEqual(yield* reasonTagOf(map.get("a")), "UnreadableEntry")
+      assert.strictEqual(yield* reasonTagOf(map.set("a", { tokens: [] })), "UnreadableEntry")
     }))
 
   it.simulation("run a check of the key that depends on the time", alone, (sim) =>

@@ -12,10 +12,9 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import type * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { fromBinaryString } from "../../../internal/encoding/bytes.ts"
-import { copy, isPure } from "../../../internal/encoding/plainData.ts"
+import { copy } from "../../../internal/encoding/plainData.ts"
 import { describe } from "../../../internal/errors/describeCause.ts"
 import { fail, InvalidKey } from "../../errors.ts"
 import type { SyncGate } from "../../firstSync/syncGate.ts"
@@ -28,7 +27,6 @@ import type { makeReader, MapParts, Snapshot } from "./reader.ts"
 interface Options<K, V> {
   readonly parts: MapParts<K, V>
   readonly reader: ReturnType<typeof makeReader<K, V>>
-  readonly schemas: { readonly key: Schema.Top; readonly value: Schema.Top }
   readonly synced: ReturnType<SyncGate["guards"]>
   readonly cache: ReadCache
 }
@@ -40,12 +38,11 @@ interface Steps<Cached, A> {
 }
 
 const makeReads = Effect.fnUntraced(function*<K, V, Cached, A>(
-  { cache, parts: { collection, encodePrefix, id }, reader, schemas, synced }: Options<K, V>,
+  { cache, parts: { collection, encodePrefix, hasPureKeys, id }, reader, synced }: Options<K, V>,
   { first, second }: Steps<Cached, A>
 ): Effect.fn.Return<ValueReads<K, A>, never, Scope.Scope> {
   const { accept, encodeKey, findStored, readAll } = reader
   const { handle } = collection
-  const hasPureKeys = isPure(schemas.key.ast)
   const table: Table = new Map()
   yield* Effect.addFinalizer(() => Effect.sync(() => cache.clear(table)))
 
@@ -133,7 +130,7 @@ const makeReads = Effect.fnUntraced(function*<K, V, Cached, A>(
 /** Returns the reads that decode with the map's schema. */
 export const readsOfValues = <K, V>(options: Options<K, V>): Effect.Effect<ValueReads<K, V>, never, Scope.Scope> => {
   const { decode, fromPlain, toPlain } = options.parts.values
-  return isPure(options.schemas.value.ast)
+  return options.parts.hasPureValues
     ? makeReads(options, { first: decode, second: Result.succeed })
     : makeReads(options, { first: toPlain, second: fromPlain })
 }

@@ -37,6 +37,11 @@ export interface MapParts<K, V> {
   readonly formerKeys: Binary<K>
   readonly encodePrefix: ReturnType<typeof prefixEncoder>
   readonly values: SteppedBinary<V>
+  /** See `isPure` in `plainData.ts`. */
+  readonly hasPureKeys: boolean
+  readonly hasPureValues: boolean
+  /** Like the `decode` of `keys`, for a binary string. */
+  readonly decodeKey: (encodedKey: string) => Result.Result<K, string>
   /** Lets only one write to each key run at a time. */
   readonly locks: KeyLocks
   /** The keys of the unreadable entries that the node has logged. A key leaves this set when its entry changes or expires. */
@@ -46,7 +51,7 @@ export interface MapParts<K, V> {
 
 /** Returns the functions that find entries, decode them, and report those that cannot be read. */
 export const makeReader = <K, V>(
-  { collection, formerKeys, id, keys, node, reported, values }: MapParts<K, V>
+  { collection, decodeKey, formerKeys, id, keys, node, reported, values }: MapParts<K, V>
 ) => {
   /** Encodes when it is called, and not when its effect runs. So call it inside `Effect.suspend` or a generator. */
   const encodeKey = (key: K): Effect.Effect<Uint8Array, ReplicationError<InvalidKey>> => {
@@ -156,9 +161,12 @@ export const makeReader = <K, V>(
     const all: Array<K> = []
     for (const encodedKey of encodedKeys()) {
       if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
-      const bytes = fromBinaryString(encodedKey)
-      const key = report({ key: bytes }, keys.decode(bytes))
-      if (Result.isFailure(key)) return yield* fail(unreadable(bytes, key.failure))
+      const key = decodeKey(encodedKey)
+      if (Result.isFailure(key)) {
+        const bytes = fromBinaryString(encodedKey)
+        report({ key: bytes }, key)
+        return yield* fail(unreadable(bytes, key.failure))
+      }
       all.push(key.success)
     }
     return all

@@ -38,7 +38,7 @@ const expectationOf = (entry: StoredEntry | undefined): Version | "None" =>
 
 /** Returns the writing operations of a map. They encode writes, check them, and pass them to the collection. */
 export const makeWriter = <K, V>(
-  { collection, formerKeys, id, locks, settings, values }: MapParts<K, V>,
+  { collection, formerKeys, hasPureValues, id, locks, settings, values }: MapParts<K, V>,
   { encodeKey, findStored, valueOf }: ReturnType<typeof makeReader<K, V>>,
   synced: ReturnType<SyncGate["guards"]>
 ) => {
@@ -76,6 +76,12 @@ export const makeWriter = <K, V>(
       Effect.flatMap((version) => version === "Outdated" ? write(prepare) : Effect.succeed(version))
     )
 
+  /** A pure schema reads each value that it has encoded, so such an entry needs no decoding to prove that. */
+  const isKnownReadable = ({ replica }: StoredEntry): boolean => {
+    const state = collection.handle.collection!
+    return hasPureValues && state.areOwnWritesReadable && replica!.key === state.replica.key
+  }
+
   /**
    * Fails if a write would replace an unreadable entry. Also sets `expects` to the version that was checked. If another
    * entry arrives before the write, the result is then `Outdated`, and the check is repeated.
@@ -86,9 +92,11 @@ export const makeWriter = <K, V>(
   ): Effect.Effect<Write, ReplicationError<UnreadableEntry>> => {
     if (options?.overwriteUnreadable === true) return Effect.succeed(write)
     const entry = findStored(write.key)
-    const { key, timeToLive, value } = write
-    const protectedWrite: Write = { key, value, timeToLive, expects: expectationOf(entry) }
-    return entry === undefined ? Effect.succeed(protectedWrite) : Effect.as(valueOf(entry), protectedWrite)
+    const { isReadable, key, timeToLive, value } = write
+    const protectedWrite: Write = { key, value, timeToLive, isReadable, expects: expectationOf(entry) }
+    return entry === undefined || isKnownReadable(entry)
+      ? Effect.succeed(protectedWrite)
+      : Effect.as(valueOf(entry), protectedWrite)
   }
 
   /**
@@ -128,10 +136,12 @@ export const makeWriter = <K, V>(
     const after = yield* encodeValue(result.value)
     const isUnchanged = entry !== undefined && before !== undefined && Bytes.Equivalence(before, after)
     const keepsExpiry = entry !== undefined && !isRenewal
-    if (!isUnchanged) return [{ key, value: after, timeToLive: keepsExpiry ? "Keep" : timeToLive, expects }]
+    if (!isUnchanged) {
+      return [{ key, value: after, timeToLive: keepsExpiry ? "Keep" : timeToLive, expects, isReadable: true }]
+    }
     // Write an unchanged value only on request, because its new timestamp wins over concurrent writes. Use the stored
     // bytes, so that the fields of a newer release stay.
-    return isRenewal ? [{ key, value: fromBinaryString(stored!), timeToLive, expects }] : []
+    return isRenewal ? [{ key, value: fromBinaryString(stored!), timeToLive, expects, isReadable: true }] : []
   })
 
   const writeOne = (one: Write, options: WriteOptions | undefined) => {
@@ -173,7 +183,8 @@ export const makeWriter = <K, V>(
       const one = {
         key: yield* encodeKey(key),
         value: yield* encodeValue(value),
-        timeToLive: yield* lifetimeOf(options)
+        timeToLive: yield* lifetimeOf(options),
+        isReadable: true
       }
       return yield* writeOne(one, options)
     }),
@@ -183,7 +194,7 @@ export const makeWriter = <K, V>(
         const writes: Array<Write> = []
         for (const entry of entries) {
           const [key, value] = expectPair(entry)
-          writes.push({ key: yield* encodeKey(key), value: yield* encodeValue(value), timeToLive })
+          writes.push({ key: yield* encodeKey(key), value: yield* encodeValue(value), timeToLive, isReadable: true })
         }
         return yield* writeAll(writes, options)
       }
