@@ -5,8 +5,10 @@ import { root } from "../support/processes.ts"
 
 const { packageManager } = JSON.parse(Fs.readFileSync(Path.join(root, "package.json"), "utf8"))
 
+export const pnpm = `npx --yes ${packageManager}`
+
 /** The shell command with which each package manager adds packages to a project. */
-export const managers = { npm: "npm install", pnpm: `npx --yes ${packageManager} add` }
+export const managers = { npm: "npm install", pnpm: `${pnpm} add` }
 
 export type Manager = keyof typeof managers
 

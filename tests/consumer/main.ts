@@ -1,6 +1,5 @@
 /**
- * `pnpm test:consumer`: installs the library and its tools as a user does, and runs the programs in their READMEs. It
- * also takes the commands for the install from these READMEs.
+ * `pnpm test:consumer`: installs the library and its tools as a user does, and runs the programs in their READMEs.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
@@ -92,7 +91,7 @@ const program = Effect.gen(function*() {
     "Node.js and Bun refused forged certificates, and TLS did not start on Deno",
     ForgedCertificates.check(library.folder, runtimes)
   )
-  yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
+  yield* step("the command effect-gossip ran a cluster with its dashboard", Command.checkDev(tools.folder, "main.ts"))
   // The backup runs beside the next steps, which leave a core idle.
   const backup = yield* Effect.forkScoped(step("restored a backup of three processes", Backup.check(tools.folder)))
   yield* step("tsx ran a program in a CommonJS project", CommonJs.check(library.folder))

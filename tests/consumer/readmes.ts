@@ -7,9 +7,9 @@ import { root } from "../support/processes.ts"
 export interface Readme {
   /** The path in the repository. */
   readonly path: string
-  /** The shell command that runs in the clone, and prints the install line. */
-  readonly pack: string
-  /** The shell commands that run in the project, before the install line. */
+  /** The shell command that installs the packages from git. */
+  readonly install: string
+  /** The further shell commands that run in the project. */
   readonly prepare: string
   /** The programs of the README, by file name. */
   readonly programs: ReadonlyMap<string, string>
@@ -20,8 +20,8 @@ const block = (text: string, opening: string): string | undefined =>
 
 export const parseReadme = (path: string): Readme => {
   const text = NodeFS.readFileSync(Path.join(root, path), "utf8")
-  const pack = block(text, "sh pack")
-  if (pack === undefined) throw new Error(`${path} contains no block that opens with "sh pack"`)
+  const install = block(text, "sh install")
+  if (install === undefined) throw new Error(`${path} contains no block that opens with "sh install"`)
   const programs = new Map<string, string>()
   const quickstart = block(text, "ts quickstart")
   if (quickstart !== undefined) programs.set("main.ts", quickstart)
@@ -29,5 +29,5 @@ export const parseReadme = (path: string): Readme => {
   for (const { code, line, use } of extract(path, text)) {
     programs.set(`${prefix}-${line}${use === "tests" ? ".test" : ""}.ts`, code)
   }
-  return { path, pack, prepare: block(text, "sh project") ?? "", programs }
+  return { path, install, prepare: block(text, "sh project") ?? "", programs }
 }

@@ -36,8 +36,8 @@ export interface Project {
 }
 
 /**
- * Packs the packages as the READMEs say, and creates projects outside of this repository. It then deletes the original
- * tarballs, because the other machines of a user do not have them.
+ * Packs the packages once, and creates projects outside of this repository. It then deletes the original tarballs, because the
+ * other machines of a user do not have them. The install from git packs in the same way, and has a test of its own.
  *
  * @param commands for the name of each project, the number of the printed block that it follows
  */
@@ -45,9 +45,11 @@ export const createProjects = Effect.fnUntraced(
   function*<Name extends string>(readmes: ReadonlyArray<Readme>, commands: Record<Name, number>) {
     const fs = yield* FileSystem.FileSystem
     const temporary = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-consumer-" })
-    const { pack } = parseReadme("README.md")
-    for (const readme of readmes) Assert.equal(readme.pack, pack, `${readme.path} must pack as README.md does`)
-    const output = yield* step(`ran ${pack.trim()}`, shell(root, pack))
+    const expected = parseReadme("README.md").install.trim()
+    for (const { install, path } of readmes) {
+      Assert.equal(install.trim().replace(/ (all|promises)$/, ""), expected, `${path} must install as README.md does`)
+    }
+    const output = yield* step("packed the packages", shell(root, `${Install.pnpm} tarballs`))
     const projects = {} as Record<Name, Project>
     for (const [name, number] of Object.entries<number>(commands)) {
       const { copy, installs } = Install.parse(output)[number - 1] ?? Assert.fail(`No block ${number} in:\n${output}`)
@@ -74,6 +76,7 @@ export const followReadmes = Effect.fnUntraced(
     for (const { programs } of readmes) {
       for (const [name, code] of programs) yield* write(folder, name, code)
     }
+    yield* write(folder, "package.json", JSON.stringify({ private: true, type: "module" }))
     const prepare = [...new Set(readmes.map((readme) => readme.prepare))].join("")
     const title = `installed the project "${Path.basename(folder)}" as the READMEs say`
     yield* step(title, shell(folder, prepare + Install.commandFor("npm", installs)))

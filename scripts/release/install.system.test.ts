@@ -1,0 +1,90 @@
+/** Installs from git, as the README says. git serves the last commit, so the tests do not see uncommitted changes. */
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, FileSystem } from "effect"
+import * as Fs from "node:fs"
+import * as Path from "node:path"
+import { pathToFileURL } from "node:url"
+import { parseReadme } from "../../tests/consumer/readmes.ts"
+import { root, run, start, startCommand } from "../../tests/support/processes.ts"
+
+const readme = parseReadme("README.md")
+const isClone = Fs.existsSync(Path.join(root, ".git"))
+const timeout = 900_000
+
+const makeProject = Effect.fnUntraced(function*(files: Readonly<Record<string, string>> = {}) {
+  const folder = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
+  for (const [name, text] of Object.entries(files)) Fs.writeFileSync(Path.join(folder, name), text)
+  return folder
+})
+
+const contentsOf = (folder: string): Record<string, string> =>
+  Object.fromEntries(Fs.readdirSync(folder).map((name) => [name, Fs.readFileSync(Path.join(folder, name), "utf8")]))
+
+/** Runs the program without git, which suffices for its decisions. */
+const install = Effect.fnUntraced(function*(cwd: string, ...args: ReadonlyArray<string>) {
+  const child = yield* startCommand(process.execPath, [Path.join(import.meta.dirname, "install.js"), ...args], { cwd })
+  return { status: yield* child.ended, output: yield* child.output }
+})
+
+describe("the install from git", () => {
+  it.live.runIf(isClone)(
+    "fills an empty folder, in which the README's first program runs in two processes",
+    () =>
+      Effect.gen(function*() {
+        const cwd = yield* makeProject()
+        const command = readme.install.replace("URL", pathToFileURL(root).href)
+        assert.match(yield* run("sh", ["-ec", command], { cwd }), /^1\/3 .*\n2\/3 .*\n3\/3 .* done\nInstalled/m)
+        const { devDependencies } = JSON.parse(Fs.readFileSync(Path.join(cwd, "package.json"), "utf8"))
+        assert.deepStrictEqual(Object.keys(devDependencies), ["@effect-gossip/testkit"])
+        yield* run("npm", ["ci"], { cwd })
+
+        const main = Path.join(cwd, "main.ts")
+        Fs.writeFileSync(main, readme.programs.get("main.ts")!)
+        const startAs = (name: string) =>
+          start(main, [], { GOSSIP_LOCAL_DIRECTORY: Path.join(cwd, "local"), GOSSIP_NAME: name })
+        const [a, b] = yield* Effect.all([startAs("a"), startAs("b")])
+        yield* a.wrote(/^b says: I can see a, b$/m)
+        yield* b.wrote(/^a says: I can see a, b$/m)
+      }).pipe(Effect.provide(NodeServices.layer)),
+    timeout
+  )
+
+  it.live("restores a project whose install fails", () =>
+    Effect.gen(function*() {
+      const files = { "package.json": `{\r\n\t"dependencies": { "broken": "file:missing.tgz" }\r\n}` }
+      const cwd = yield* makeProject(files)
+      const { output, status } = yield* install(cwd)
+      assert.match(output, /3\/3 Installing with npm .* failed[^]*missing\.tgz[^]*The project is unchanged/)
+      assert.deepStrictEqual([status, contentsOf(cwd)], [1, files])
+    }).pipe(Effect.provide(NodeServices.layer)), timeout)
+
+  it.live("tells a project with Yarn and CommonJS what to run", () =>
+    Effect.gen(function*() {
+      const cwd = yield* makeProject({ "package.json": "{}", "yarn.lock": "" })
+      const { output, status } = yield* install(cwd)
+      assert.strictEqual(status, 0, output)
+      const [, path = ""] = /^yarn add .*@effect-gossip\/core@file:(\S+)/m.exec(output) ?? assert.fail(output)
+      assert.isTrue(Fs.existsSync(Path.join(cwd, path)))
+      assert.include(output, "npm pkg set type=module")
+      assert.sameMembers(Fs.readdirSync(cwd), ["package.json", "yarn.lock", "vendor"])
+    }).pipe(Effect.provide(NodeServices.layer)), timeout)
+
+  it.live.each([
+    { problem: "an unknown choice", manifest: "{}", args: ["al"], message: `Unknown choice "al"` },
+    {
+      problem: "Effect 3",
+      manifest: `{ "dependencies": { "effect": "^3.19.0" } }`,
+      args: [],
+      message: "Upgrade Effect"
+    },
+    { problem: "a broken package.json", manifest: "{", args: [], message: "is not valid JSON" }
+  ])("refuses $problem before it builds", ({ args, manifest, message }) =>
+    Effect.gen(function*() {
+      const cwd = yield* makeProject({ "package.json": manifest })
+      const { output, status } = yield* install(cwd, ...args)
+      assert.include(output, message)
+      assert.notInclude(output, "1/3")
+      assert.deepStrictEqual([status, contentsOf(cwd)], [1, { "package.json": manifest }])
+    }).pipe(Effect.provide(NodeServices.layer)))
+})

@@ -1,0 +1,78 @@
+/** Reads and restores the project into which `install.js` installs. It is JavaScript for the same reason as that file. */
+import * as Fs from "node:fs"
+import * as Path from "node:path"
+
+const manifestIn = (folder) => Path.join(folder, "package.json")
+
+/** Returns `undefined` if the folder has no `package.json`. Like npm, it accepts a byte order mark. */
+export const readManifest = (folder) => {
+  if (!Fs.existsSync(manifestIn(folder))) return undefined
+  try {
+    return JSON.parse(Fs.readFileSync(manifestIn(folder), "utf8").replace(/^\uFEFF/, ""))
+  } catch (error) {
+    throw new Error(`${Path.resolve(manifestIn(folder))} is not valid JSON: ${error.message}`, { cause: error })
+  }
+}
+
+/** Keeps the indentation and the line ends of an existing file. */
+export const writeManifest = (folder, manifest) => {
+  const before = Fs.existsSync(manifestIn(folder)) ? Fs.readFileSync(manifestIn(folder), "utf8") : ""
+  const text = `${JSON.stringify(manifest, undefined, /^[ \t]+/m.exec(before)?.[0] ?? 2)}\n`
+  Fs.writeFileSync(manifestIn(folder), before.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text)
+}
+
+/** An install can change each of the `files`. The first one that a folder has shows its package manager. */
+const managers = [
+  { name: "pnpm", add: "pnpm add", files: ["pnpm-lock.yaml", "pnpm-workspace.yaml"] },
+  { name: "yarn", add: "yarn add", files: ["yarn.lock"] },
+  { name: "bun", add: "bun add", files: ["bun.lock", "bun.lockb"] },
+  { name: "npm", add: "npm install", files: ["package-lock.json", "npm-shrinkwrap.json"] }
+]
+
+const managerOf = (folder) => {
+  const declared = readManifest(folder)?.packageManager ?? ""
+  return managers.find(({ name }) => declared.startsWith(`${name}@`)) ??
+    managers.find(({ files }) => files.some((file) => Fs.existsSync(Path.join(folder, file))))
+}
+
+const isWorkspaceRoot = (folder) =>
+  Fs.existsSync(Path.join(folder, "pnpm-workspace.yaml")) || readManifest(folder)?.workspaces !== undefined
+
+const findWorkspaceRoot = (folder) => {
+  if (isWorkspaceRoot(folder)) return folder
+  return folder === Path.dirname(folder) ? undefined : findWorkspaceRoot(Path.dirname(folder))
+}
+
+/**
+ * Returns the package manager of a project or of its workspace, and the files that it can change in both. A new project
+ * gets the one that has started this program.
+ */
+export const findManager = (project) => {
+  const folders = [project, findWorkspaceRoot(project) ?? project]
+  const manager = folders.map(managerOf).find((found) => found !== undefined) ??
+    managers.find(({ name }) => process.env.npm_config_user_agent?.startsWith(`${name}/`)) ??
+    managers.at(-1)
+  return { ...manager, files: folders.flatMap((folder) => manager.files.map((file) => Path.join(folder, file))) }
+}
+
+/** Remembers files, or their absence, and can put them back. */
+export class Snapshot {
+  /** The bytes of each file, or `undefined` if its path did not exist. */
+  #contents = new Map()
+
+  keep(path) {
+    this.#contents.set(path, Fs.existsSync(path) ? Fs.readFileSync(path) : undefined)
+  }
+
+  /** For a folder. A package manager restores an existing `node_modules` by itself. */
+  keepAbsence(path) {
+    if (!Fs.existsSync(path)) this.#contents.set(path, undefined)
+  }
+
+  restore() {
+    for (const [path, bytes] of this.#contents) {
+      if (bytes === undefined) Fs.rmSync(path, { recursive: true, force: true })
+      else Fs.writeFileSync(path, bytes)
+    }
+  }
+}
