@@ -62,22 +62,18 @@ export const librarySections: ReadonlyArray<Section> = [
       "docs/reference/membership.md": "Membership",
       "docs/reference/topics.md": "Topics",
       "docs/reference/replication.md": "Maps and CRDTs",
-      "docs/reference/presence.md": "Presence",
-      "docs/reference/rpc.md": "Calls",
       "docs/reference/testing.md": "The simulator",
       "docs/reference/security.md": "Security",
-      "docs/reference/problems.md": "Problems",
-      "docs/reference/metrics.md": "Metrics"
+      "docs/reference/metrics.md": "Metrics",
+      "docs/performance.md": "Performance"
     }
   },
   {
     title: "Theory and internals",
     link: "/guides#theory-and-internals",
     pages: {
-      "docs/concepts.md": "From the textbook to the code",
-      "docs/epidemics.md": "Choose how gossip spreads",
+      "docs/concepts.md": "Concepts",
       "site/pages/playground.md": "Playground",
-      "docs/growth.md": "Large clusters",
       "docs/write-a-protocol.md": "Write a protocol",
       "docs/architecture.md": "Architecture",
       "docs/effect-internals.md": "Details of Effect",

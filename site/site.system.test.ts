@@ -66,7 +66,7 @@ describe("the files of the site", () => {
   })
 
   it("embed the playground in the explanation of epidemics", () => {
-    assert.include(read("epidemics.html"), `<iframe src="${base}play/index.html"`)
+    assert.include(read("concepts.html"), `<iframe src="${base}play/index.html"`)
   })
 
   it("list each module in exactly one part of the reference", () => {
@@ -171,6 +171,8 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
         "docker compose": "deploying#docker-compose",
         deploy: "deploying#deploying",
         troubleshooting: "troubleshooting#troubleshooting",
+        "save map to disk": "replication#keep-the-data-on-disk",
+        "ReplicatedMap API": "reference/ReplicatedMap#replicatedmap",
         ttl: "replication#let-entries-expire",
         "how do I rotate my key": "security#rotate-the-key"
       }
@@ -226,19 +228,11 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
       }))
   }
 
-  it("shows the tests of a guarantee only after a click", () =>
-    visit("details/topics", async (page) => {
-      const tests = page.locator("main a[href$='.test.ts']:visible")
-      assert.strictEqual(await tests.count(), 0)
-      await page.locator("main summary").first().click()
-      await tests.first().waitFor()
-    }))
-
   it("draws the diagrams", () =>
     visit("concepts", (page) => page.locator(".diagram svg text", { hasText: "MEET" }).first().waitFor()))
 
   it("darkens a plot when the system turns dark", () =>
-    visit("growth", async (page) => {
+    visit("performance", async (page) => {
       const filter = () => page.locator("main img[src$='.svg']").first().evaluate((img) => getComputedStyle(img).filter)
       assert.strictEqual(await filter(), "none")
       await page.emulateMedia({ colorScheme: "dark" })

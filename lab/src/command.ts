@@ -10,10 +10,10 @@ export const command = Command.make("lab").pipe(
   Command.withDescription(
     `Run the production code in simulated experiments. The same seed gives the same result.
 
-  Membership   trace, detection, loss, lifeguard, load: see docs/concepts.md and docs/growth.md
-  Replication  reconcile, growth: see docs/growth.md
+  Membership   trace, detection, loss, lifeguard, load: see docs/concepts.md and docs/performance.md
+  Replication  reconcile, growth: see docs/performance.md
   Security     attack: see docs/reference/security.md
-  Epidemics    all other commands, which spread one rumor: see docs/epidemics.md
+  Epidemics    all other commands, which spread one rumor: see docs/concepts.md
 
   The epidemics and reconcile run bare state machines, and rumors never expire in them.
   The other commands run whole nodes.`

@@ -4,7 +4,7 @@ import { Effect } from "effect"
 import * as fs from "node:fs"
 import { runCommand } from "./support/runCommand.ts"
 
-for (const file of ["docs/growth.md", "docs/concepts.md", "lab/README.md"]) {
+for (const file of ["docs/performance.md", "docs/concepts.md", "lab/README.md"]) {
   it.live(`${file} uses only commands and flags that the lab has`, () =>
     Effect.gen(function*() {
       const text = fs.readFileSync(new URL(`../../${file}`, import.meta.url), "utf8")

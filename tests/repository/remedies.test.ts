@@ -6,5 +6,10 @@ import { testRemedies } from "./remedies.ts"
 const alerts = read("docs/alerts.yaml").replace(/- alert: GossipLeasesLost[^]*?\n\n/, "")
 
 describe("remedies", () => {
-  testRemedies({ folders: "packages/*", table: read("docs/reference/problems.md"), alerts, minimumRows: 30 })
+  testRemedies({
+    folders: "packages/*",
+    table: read("docs/status.md").split("\n## Problems\n")[1]!,
+    alerts,
+    minimumRows: 30
+  })
 })

@@ -35,5 +35,5 @@ export const tableOf = (title: string, rows: ReadonlyArray<Row>) =>
     ],
     howToRead: "Lower is better. A cell has the median and the range of the messages, of the trials, or of the idle " +
       "processes. Only effect-gossip repairs the loss of a direct message. The frozen process is the fairer row for a " +
-      "lost machine. docs/growth.md says why the figures differ."
+      "lost machine. docs/performance.md says why the figures differ."
   })

@@ -1,4 +1,4 @@
-/** The limit that `docs/reference/presence.md` describes: a large service delays the first read of a small one. */
+/** The limit that `docs/presence.md` describes: a large service delays the first read of a small one. */
 import { Presence } from "@effect-gossip/core"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
