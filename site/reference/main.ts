@@ -23,6 +23,8 @@ const defaultCategory = "other"
  * errors of the compiler, and two results of `AddOn.Variables` that only word the errors of a start.
  */
 const unlisted = [
+  "Inner",
+  "ValueReads",
   "applicationBuild.ts:Conditions",
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
