@@ -20,11 +20,11 @@ const defaultCategory = "other"
 
 /**
  * The part of `Readiness` that a build needs, the content of opaque services and CRDTs, a type that only words the
- * errors of the compiler, and two results of `AddOn.Variables` that only word the errors of a start.
+ * errors of the compiler, and a few types that only add-ons meet.
  */
 const unlisted = [
-  "Inner",
-  "ValueReads",
+  "map/model.ts:Inner",
+  "map/model.ts:ValueReads",
   "applicationBuild.ts:Conditions",
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
