@@ -59,14 +59,23 @@ describe("the install from git", () => {
       assert.deepStrictEqual([status, contentsOf(cwd)], [1, files])
     }).pipe(Effect.provide(NodeServices.layer)), timeout)
 
-  it.live("tells a project with Yarn and CommonJS what to run", () =>
+  it.live("updates a project with Yarn and CommonJS, and says what to run", () =>
     Effect.gen(function*() {
-      const cwd = yield* makeProject({ "package.json": "{}", "yarn.lock": "" })
+      const old = "vendor/effect-gossip-core-0.1.0.tgz"
+      const manifest = JSON.stringify({ dependencies: { "@effect-gossip/core": `file:${old}` } })
+      const cwd = yield* makeProject({ "package.json": manifest, "yarn.lock": "" })
+      Fs.mkdirSync(Path.join(cwd, "vendor"))
+      Fs.writeFileSync(Path.join(cwd, old), "")
       const { output, status } = yield* install(cwd)
       assert.strictEqual(status, 0, output)
-      const [, path = ""] = /^yarn add .*@effect-gossip\/core@file:(\S+)/m.exec(output) ?? assert.fail(output)
-      assert.isTrue(Fs.existsSync(Path.join(cwd, path)))
-      assert.include(output, "npm pkg set type=module")
+      assert.match(output, /run: yarn install\n[^]*npm pkg set type=module/)
+      const { dependencies } = JSON.parse(Fs.readFileSync(Path.join(cwd, "package.json"), "utf8"))
+      assert.containsAllKeys(dependencies, ["effect", "@effect/platform-node"])
+      const exists = (file: string) => Fs.existsSync(Path.join(cwd, file))
+      assert.deepStrictEqual([dependencies["@effect-gossip/core"].slice("file:".length), old].map(exists), [
+        true,
+        false
+      ])
       assert.sameMembers(Fs.readdirSync(cwd), ["package.json", "yarn.lock", "vendor"])
     }).pipe(Effect.provide(NodeServices.layer)), timeout)
 

@@ -21,12 +21,24 @@ export const writeManifest = (folder, manifest) => {
   Fs.writeFileSync(manifestIn(folder), before.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text)
 }
 
+const listOf = (manifest, name) =>
+  ["dependencies", "devDependencies"].find((list) => manifest?.[list]?.[name] !== undefined)
+
+export const dependencyOf = (manifest, name) => manifest?.[listOf(manifest, name)]?.[name]
+
+/** A dependency stays in the list that has it. */
+export const setDependency = (manifest, name, version, listIfNew) => {
+  const list = listOf(manifest, name) ?? listIfNew
+  const entries = Object.entries({ ...manifest[list], [name]: version })
+  manifest[list] = Object.fromEntries(entries.toSorted(([a], [b]) => a.localeCompare(b, "en")))
+}
+
 /** An install can change each of the `files`. The first one that a folder has shows its package manager. */
 const managers = [
-  { name: "pnpm", add: "pnpm add", files: ["pnpm-lock.yaml", "pnpm-workspace.yaml"] },
-  { name: "yarn", add: "yarn add", files: ["yarn.lock"] },
-  { name: "bun", add: "bun add", files: ["bun.lock", "bun.lockb"] },
-  { name: "npm", add: "npm install", files: ["package-lock.json", "npm-shrinkwrap.json"] }
+  { name: "pnpm", install: "pnpm install --no-frozen-lockfile", files: ["pnpm-lock.yaml", "pnpm-workspace.yaml"] },
+  { name: "yarn", install: "yarn install", files: ["yarn.lock"] },
+  { name: "bun", install: "bun install", files: ["bun.lock", "bun.lockb"] },
+  { name: "npm", install: "npm install", files: ["package-lock.json", "npm-shrinkwrap.json"] }
 ]
 
 const managerOf = (folder) => {
