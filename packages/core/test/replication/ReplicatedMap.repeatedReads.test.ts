@@ -182,6 +182,41 @@ describe("repeated reads of a map", () => {
       assert.strictEqual(yield* reasonTagOf(map.set("a", { tokens: [] })), "UnreadableEntry")
     }))
 
+  /** Each function returns a schema, and a value that it accepts until `now` changes from 0 to 10. */
+  const moving: Record<string, (now: Date) => readonly [Schema.Codec<unknown, unknown>, unknown]> = {
+    "a date as its bound": (now) => [
+      Schema.Date.check(Schema.isGreaterThanDate(now)),
+      DateTime.toDate(DateTime.makeUnsafe(5))
+    ],
+    "a getter as its bound": (now) => [
+      Schema.Int.check(Schema.isBetween({
+        get minimum() {
+          return now.getTime()
+        },
+        maximum: 100
+      })),
+      5
+    ],
+    "a schema of the application": (now) => [
+      Schema.Record(Schema.String, Schema.Int).check(
+        Schema.isPropertyNames(Schema.String.check(Schema.makeFilter((time: string) => Number(time) > now.getTime())))
+      ),
+      { 5: 1 }
+    ]
+  }
+  for (const [argument, make] of Object.entries(moving)) {
+    it.simulation(`run a check of Effect that has ${argument}`, alone, (sim) =>
+      Effect.gen(function*() {
+        const now = DateTime.toDate(DateTime.makeUnsafe(0))
+        const [schema, value] = make(now)
+        const map = yield* open(sim, Schema.String, schema)
+        yield* map.set("a", value)
+        yield* expectReads(map, "a", value)
+        now.setTime(10)
+        assert.strictEqual(yield* reasonTagOf(map.get("a")), "UnreadableEntry")
+      }))
+  }
+
   it.simulation("run a check of the key that depends on the time", alone, (sim) =>
     Effect.gen(function*() {
       let now = 0

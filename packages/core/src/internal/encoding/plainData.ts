@@ -56,12 +56,22 @@ export const memoryOf = (value: unknown): number => {
   return value instanceof Map || value instanceof Set ? sizes.table + sizeOfAll(value) : Infinity
 }
 
-/** Whether a check or a declared type is one of Effect's own, which look only at their input. */
-const isFromEffect = ({ annotations }: SchemaAST.Check<unknown> | SchemaAST.AST): boolean =>
-  (annotations as Schema.Annotations.Filter | undefined)?.representation?.id.startsWith("effect/schema/") === true
+/** Returns the name of one of Effect's own checks or declared types, such as `isInt`. */
+const nameInEffect = ({ annotations }: SchemaAST.Check<unknown> | SchemaAST.AST): string | undefined =>
+  (annotations as Schema.Annotations.Filter | undefined)?.representation?.id.match(/^effect\/schema\/(.+)/)?.[1]
+
+/**
+ * Effect's checks that depend on more than their input. They read a `Date` or an object of options in each call, or they
+ * run a schema of the application.
+ */
+const impureChecks = /Date$|^(?:isBetween|isBetweenBigInt|isPropertyNames)$/
 
 const arePure = (checks: ReadonlyArray<SchemaAST.Check<unknown>> = []): boolean =>
-  checks.every((check) => check._tag === "FilterGroup" ? arePure(check.checks) : isFromEffect(check))
+  checks.every((check) => {
+    if (check._tag === "FilterGroup") return arePure(check.checks)
+    const name = nameInEffect(check)
+    return name !== undefined && !impureChecks.test(name)
+  })
 
 /**
  * Returns whether a schema runs no code of the application, and transforms nothing. It then decodes to plain data, and the
@@ -81,7 +91,7 @@ export const isPure = (ast: SchemaAST.AST): boolean => {
     case "TemplateLiteral":
       return ast.parts.every(isPure)
     case "Declaration":
-      return isFromEffect(ast) && nativeTypeOf(ast) !== undefined
+      return nameInEffect(ast) !== undefined && nativeTypeOf(ast) !== undefined
     case "Suspend":
     case "Symbol":
     case "UniqueSymbol":
