@@ -48,4 +48,19 @@ describe("a write fails over an unreadable entry", () => {
       assert.strictEqual(yield* numbers.restoreDropped, 1)
       yield* expectProtected(numbers, 1)
     }))
+
+  const Item = Schema.Struct({ id: Schema.Int })
+  const lossy: ReadonlyArray<readonly [string, Schema.Codec<unknown, unknown>, unknown]> = [
+    ["a field that made it unique", Schema.Array(Item).check(Schema.isUnique()), [{ id: 1, x: 1 }, { id: 1, x: 2 }]],
+    ["a field that a check counts", Item.check(Schema.isMinProperties(2)), { id: 1, x: 1 }],
+    ["a lone surrogate", Schema.String.check(Schema.isPattern(/^[^\ufffd]*$/)), "\ud800"]
+  ]
+  for (const [loss, schema, value] of lossy) {
+    it.simulation(`whose encoding has lost ${loss}`, alone, (sim) =>
+      Effect.gen(function*() {
+        const map = yield* open(sim, "n0", schema)
+        yield* map.set("a", value)
+        yield* expectProtected(map, value)
+      }))
+  }
 })

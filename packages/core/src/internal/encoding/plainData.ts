@@ -66,30 +66,31 @@ const nameInEffect = ({ annotations }: SchemaAST.Check<unknown> | SchemaAST.AST)
  */
 const impureChecks = /Date$|^(?:isBetween|isBetweenBigInt|isPropertyNames)$/
 
-const arePure = (checks: ReadonlyArray<SchemaAST.Check<unknown>> = []): boolean =>
-  checks.every((check) => {
-    if (check._tag === "FilterGroup") return arePure(check.checks)
-    const name = nameInEffect(check)
-    return name !== undefined && !impureChecks.test(name)
-  })
+/** Decides on one of Effect's checks, by its name and by the part of a schema that it checks. */
+type CheckRule = (name: string, part: SchemaAST.AST) => boolean
 
-/**
- * Returns whether a schema runs no code of the application, and transforms nothing. It then decodes to plain data, and the
- * same input always gives the same result. Any other schema may depend on the time, as the check of a token's expiry does.
- */
-export const isPure = (ast: SchemaAST.AST): boolean => {
-  if (ast.encoding !== undefined || !arePure(ast.checks)) return false
-  if ("encodingChecks" in ast && !arePure(ast.encodingChecks)) return false
+/** Returns whether a schema consists of plain types, transforms nothing, and has only checks that `allows` accepts. */
+const isPlain = (ast: SchemaAST.AST, allows: CheckRule): boolean => {
+  const areAllowed = (checks: ReadonlyArray<SchemaAST.Check<unknown>> = []): boolean =>
+    checks.every((check) => {
+      if (check._tag === "FilterGroup") return areAllowed(check.checks)
+      const name = nameInEffect(check)
+      return name !== undefined && allows(name, ast)
+    })
+  const isPlainPart = (part: SchemaAST.AST): boolean => isPlain(part, allows)
+
+  if (ast.encoding !== undefined || !areAllowed(ast.checks)) return false
+  if ("encodingChecks" in ast && !areAllowed(ast.encodingChecks)) return false
   switch (ast._tag) {
     case "Objects":
-      return ast.propertySignatures.every(({ type }) => isPure(type)) &&
-        ast.indexSignatures.every(({ parameter, type }) => isPure(parameter) && isPure(type))
+      return ast.propertySignatures.every(({ type }) => isPlainPart(type)) &&
+        ast.indexSignatures.every(({ parameter, type }) => isPlainPart(parameter) && isPlainPart(type))
     case "Arrays":
-      return ast.elements.every(isPure) && ast.rest.every(isPure)
+      return ast.elements.every(isPlainPart) && ast.rest.every(isPlainPart)
     case "Union":
-      return ast.types.every(isPure)
+      return ast.types.every(isPlainPart)
     case "TemplateLiteral":
-      return ast.parts.every(isPure)
+      return ast.parts.every(isPlainPart)
     case "Declaration":
       return nameInEffect(ast) !== undefined && nativeTypeOf(ast) !== undefined
     case "Suspend":
@@ -100,3 +101,19 @@ export const isPure = (ast: SchemaAST.AST): boolean => {
       return true
   }
 }
+
+/**
+ * Returns whether a schema runs no code of the application, and transforms nothing. It then decodes to plain data, and the
+ * same input always gives the same result. Any other schema may depend on the time, as the check of a token's expiry does.
+ */
+export const isPure = (ast: SchemaAST.AST): boolean => isPlain(ast, (name) => !impureChecks.test(name))
+
+/** Encoding drops unknown fields and replaces lone surrogates, but it changes no number and no length. */
+const survivesEncoding: CheckRule = (name, { _tag }) =>
+  _tag === "Number" || _tag === "BigInt" || (name.endsWith("Length") && _tag !== "Objects")
+
+/**
+ * Returns whether a schema is known to read each value that it has encoded. A pure schema may not: `isUnique` accepts two
+ * structs that differ only in an unknown field, and then rejects their encoding.
+ */
+export const readsOwnEncodings = (ast: SchemaAST.AST): boolean => isPure(ast) && isPlain(ast, survivesEncoding)

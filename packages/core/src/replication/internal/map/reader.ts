@@ -40,6 +40,8 @@ export interface MapParts<K, V> {
   /** See `isPure` in `plainData.ts`. */
   readonly hasPureKeys: boolean
   readonly hasPureValues: boolean
+  /** See `readsOwnEncodings` in `plainData.ts`. */
+  readonly readsOwnValues: boolean
   /** Like the `decode` of `keys`, for a binary string. */
   readonly decodeKey: (encodedKey: string) => Result.Result<K, string>
   /** Lets only one write to each key run at a time. */

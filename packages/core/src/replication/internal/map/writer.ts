@@ -38,7 +38,7 @@ const expectationOf = (entry: StoredEntry | undefined): Version | "None" =>
 
 /** Returns the writing operations of a map. They encode writes, check them, and pass them to the collection. */
 export const makeWriter = <K, V>(
-  { collection, formerKeys, hasPureValues, id, locks, settings, values }: MapParts<K, V>,
+  { collection, formerKeys, id, locks, readsOwnValues, settings, values }: MapParts<K, V>,
   { encodeKey, findStored, valueOf }: ReturnType<typeof makeReader<K, V>>,
   synced: ReturnType<SyncGate["guards"]>
 ) => {
@@ -76,10 +76,10 @@ export const makeWriter = <K, V>(
       Effect.flatMap((version) => version === "Outdated" ? write(prepare) : Effect.succeed(version))
     )
 
-  /** A pure schema reads each value that it has encoded, so such an entry needs no decoding to prove that. */
+  /** If the schema reads each value that it has encoded, the node's own entries need no decoding to prove that. */
   const isKnownReadable = ({ replica }: StoredEntry): boolean => {
     const state = collection.handle.collection!
-    return hasPureValues && state.areOwnWritesReadable && replica!.key === state.replica.key
+    return readsOwnValues && state.areOwnWritesReadable && replica!.key === state.replica.key
   }
 
   /**
