@@ -36,6 +36,9 @@ export interface Row {
 /** The rows of one kind of read of one map. A name is a primitive key, or else the entry itself. */
 export type Table = Map<unknown, Row>
 
+/** V8 stores a part of a text as a view of the whole, so a key from a request would keep all of that request in memory. */
+const detach = (name: unknown): unknown => typeof name === "string" ? JSON.parse(JSON.stringify(name)) : name
+
 export class ReadCache {
   readonly #maxSize: number
   readonly #rows: Array<Row> = []
@@ -80,8 +83,16 @@ export class ReadCache {
     const size = rowSize + entry.size + (name === entry ? 0 : memoryOf(name)) + memoryOf(value)
     if (size > this.#maxSize) return
     const encodedValue = entry.encodedValue!
-    const row: Row = { table, name, entry, encodedValue, value: copy(value), size, index: this.#rows.length }
-    table.set(name, row)
+    const row: Row = {
+      table,
+      name: detach(name),
+      entry,
+      encodedValue,
+      value: copy(value),
+      size,
+      index: this.#rows.length
+    }
+    table.set(row.name, row)
     this.#rows.push(row)
     this.#size += size
   }
