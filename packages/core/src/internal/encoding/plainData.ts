@@ -41,6 +41,21 @@ const sizeOfAll = (parts: Iterable<unknown>): number => {
   return size
 }
 
+/** V8 keeps integer names in a hash table only after a gap of this many unused slots. */
+const maxGap = 1024
+
+/** Returns the length of the array in which V8 keeps the fields with integer names. `{ 404: 1 }` has over 600 slots. */
+const countIndexSlots = (names: ReadonlyArray<string>): number => {
+  let slots = 0
+  // Integer names come first, in ascending order.
+  for (const name of names) {
+    const index = Number(name)
+    if (!Number.isInteger(index) || index >= slots + maxGap) break
+    if (index >= slots) slots = Math.ceil(1.5 * (index + 1)) + 16
+  }
+  return slots
+}
+
 /** Estimates the memory of a value in bytes. Returns `Infinity` if the value is not plain data. */
 export const memoryOf = (value: unknown): number => {
   if (typeof value === "string") return sizes.string + 2 * value.length
@@ -49,7 +64,8 @@ export const memoryOf = (value: unknown): number => {
   if (typeof value !== "object" || value === null) return 0
   if (Array.isArray(value)) return sizes.object + sizeOfAll(value)
   if (Object.getPrototypeOf(value) === Object.prototype) {
-    return sizes.object + sizeOfAll(Object.keys(value)) + sizeOfAll(Object.values(value))
+    const names = Object.keys(value)
+    return sizes.object + sizes.slot * countIndexSlots(names) + sizeOfAll(names) + sizeOfAll(Object.values(value))
   }
   if (value instanceof DateClass) return sizes.date
   if (value instanceof Uint8Array) return sizes.bytes + value.length

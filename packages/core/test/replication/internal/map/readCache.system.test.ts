@@ -38,4 +38,10 @@ describe("the heap of a full read cache stays within its bound", () => {
   it("if each key is a part of a long text", () => {
     expectWithinBound((index) => `session-0123456789-${index}; ${"x".repeat(4000)}`.split(";")[0], 1)
   })
+
+  for (const names of [[200, 404, 500], [1000], [1000, 2000, 4000], [1, 1_000_000]]) {
+    it(`if the fields of each value have the names ${names.join(", ")}`, () => {
+      expectWithinBound((index) => index, Object.fromEntries(names.map((name) => [name, 1])))
+    })
+  }
 })
