@@ -41,6 +41,21 @@ const sizeOfAll = (parts: Iterable<unknown>): number => {
   return size
 }
 
+/** V8 keeps integer names in a hash table only after a gap of this many unused slots. */
+const maxGap = 1024
+
+/** Returns the length of the array in which V8 keeps the fields with integer names. `{ 404: 1 }` has over 600 slots. */
+const countIndexSlots = (names: ReadonlyArray<string>): number => {
+  let slots = 0
+  // Integer names come first, in ascending order.
+  for (const name of names) {
+    const index = Number(name)
+    if (!Number.isInteger(index) || index >= slots + maxGap) break
+    if (index >= slots) slots = Math.ceil(1.5 * (index + 1)) + 16
+  }
+  return slots
+}
+
 /** Estimates the memory of a value in bytes. Returns `Infinity` if the value is not plain data. */
 export const memoryOf = (value: unknown): number => {
   if (typeof value === "string") return sizes.string + 2 * value.length
@@ -49,39 +64,51 @@ export const memoryOf = (value: unknown): number => {
   if (typeof value !== "object" || value === null) return 0
   if (Array.isArray(value)) return sizes.object + sizeOfAll(value)
   if (Object.getPrototypeOf(value) === Object.prototype) {
-    return sizes.object + sizeOfAll(Object.keys(value)) + sizeOfAll(Object.values(value))
+    const names = Object.keys(value)
+    return sizes.object + sizes.slot * countIndexSlots(names) + sizeOfAll(names) + sizeOfAll(Object.values(value))
   }
   if (value instanceof DateClass) return sizes.date
   if (value instanceof Uint8Array) return sizes.bytes + value.length
   return value instanceof Map || value instanceof Set ? sizes.table + sizeOfAll(value) : Infinity
 }
 
-/** Whether a check or a declared type is one of Effect's own, which look only at their input. */
-const isFromEffect = ({ annotations }: SchemaAST.Check<unknown> | SchemaAST.AST): boolean =>
-  (annotations as Schema.Annotations.Filter | undefined)?.representation?.id.startsWith("effect/schema/") === true
-
-const arePure = (checks: ReadonlyArray<SchemaAST.Check<unknown>> = []): boolean =>
-  checks.every((check) => check._tag === "FilterGroup" ? arePure(check.checks) : isFromEffect(check))
+/** Returns the name of one of Effect's own checks or declared types, such as `isInt`. */
+const nameInEffect = ({ annotations }: SchemaAST.Check<unknown> | SchemaAST.AST): string | undefined =>
+  (annotations as Schema.Annotations.Filter | undefined)?.representation?.id.match(/^effect\/schema\/(.+)/)?.[1]
 
 /**
- * Returns whether a schema runs no code of the application, and transforms nothing. It then decodes to plain data, and the
- * same input always gives the same result. Any other schema may depend on the time, as the check of a token's expiry does.
+ * Effect's checks that depend on more than their input. They read a `Date` or an object of options in each call, or they
+ * run a schema of the application.
  */
-export const isPure = (ast: SchemaAST.AST): boolean => {
-  if (ast.encoding !== undefined || !arePure(ast.checks)) return false
-  if ("encodingChecks" in ast && !arePure(ast.encodingChecks)) return false
+const impureChecks = /Date$|^(?:isBetween|isBetweenBigInt|isPropertyNames)$/
+
+/** Decides on one of Effect's checks, by its name and by the part of a schema that it checks. */
+type CheckRule = (name: string, part: SchemaAST.AST) => boolean
+
+/** Returns whether a schema consists of plain types, transforms nothing, and has only checks that `allows` accepts. */
+const isPlain = (ast: SchemaAST.AST, allows: CheckRule): boolean => {
+  const areAllowed = (checks: ReadonlyArray<SchemaAST.Check<unknown>> = []): boolean =>
+    checks.every((check) => {
+      if (check._tag === "FilterGroup") return areAllowed(check.checks)
+      const name = nameInEffect(check)
+      return name !== undefined && allows(name, ast)
+    })
+  const isPlainPart = (part: SchemaAST.AST): boolean => isPlain(part, allows)
+
+  if (ast.encoding !== undefined || !areAllowed(ast.checks)) return false
+  if ("encodingChecks" in ast && !areAllowed(ast.encodingChecks)) return false
   switch (ast._tag) {
     case "Objects":
-      return ast.propertySignatures.every(({ type }) => isPure(type)) &&
-        ast.indexSignatures.every(({ parameter, type }) => isPure(parameter) && isPure(type))
+      return ast.propertySignatures.every(({ type }) => isPlainPart(type)) &&
+        ast.indexSignatures.every(({ parameter, type }) => isPlainPart(parameter) && isPlainPart(type))
     case "Arrays":
-      return ast.elements.every(isPure) && ast.rest.every(isPure)
+      return ast.elements.every(isPlainPart) && ast.rest.every(isPlainPart)
     case "Union":
-      return ast.types.every(isPure)
+      return ast.types.every(isPlainPart)
     case "TemplateLiteral":
-      return ast.parts.every(isPure)
+      return ast.parts.every(isPlainPart)
     case "Declaration":
-      return isFromEffect(ast) && nativeTypeOf(ast) !== undefined
+      return nameInEffect(ast) !== undefined && nativeTypeOf(ast) !== undefined
     case "Suspend":
     case "Symbol":
     case "UniqueSymbol":
@@ -90,3 +117,19 @@ export const isPure = (ast: SchemaAST.AST): boolean => {
       return true
   }
 }
+
+/**
+ * Returns whether a schema runs no code of the application, and transforms nothing. It then decodes to plain data, and the
+ * same input always gives the same result. Any other schema may depend on the time, as the check of a token's expiry does.
+ */
+export const isPure = (ast: SchemaAST.AST): boolean => isPlain(ast, (name) => !impureChecks.test(name))
+
+/** Encoding drops unknown fields and replaces lone surrogates, but it changes no number and no length. */
+const survivesEncoding: CheckRule = (name, { _tag }) =>
+  _tag === "Number" || _tag === "BigInt" || (name.endsWith("Length") && _tag !== "Objects")
+
+/**
+ * Returns whether a schema is known to read each value that it has encoded. A pure schema may not: `isUnique` accepts two
+ * structs that differ only in an unknown field, and then rejects their encoding.
+ */
+export const readsOwnEncodings = (ast: SchemaAST.AST): boolean => isPure(ast) && isPlain(ast, survivesEncoding)
