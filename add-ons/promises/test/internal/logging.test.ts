@@ -56,7 +56,8 @@ it("warns of each kind of listener whose promise has not settled for over a minu
   await cluster.advance(90_000)
 
   const subjects = lines.flatMap(({ message }) => /^a listener of (.+) has been handling/.exec(message)?.[1] ?? [])
-  expect(subjects).toEqual([expect.stringContaining("orders"), expect.stringContaining("prices"), "the membership"])
+  // The listener of the members has hung first, on the present list.
+  expect(subjects).toEqual(["the membership", expect.stringContaining("orders"), expect.stringContaining("prices")])
 })
 
 const hostile = "x\r\ngossip: forged\u001b[2J\u009b\u2028\u202e"

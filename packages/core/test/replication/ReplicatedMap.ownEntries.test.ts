@@ -50,9 +50,14 @@ describe("a write fails over an unreadable entry", () => {
     }))
 
   const Item = Schema.Struct({ id: Schema.Int })
+  const OneOf = Schema.Union([
+    Schema.Struct({ id: Schema.Int, email: Schema.String }),
+    Schema.Struct({ id: Schema.Int, phone: Schema.optionalKey(Schema.String) })
+  ], { mode: "oneOf" })
   const lossy: ReadonlyArray<readonly [string, Schema.Codec<unknown, unknown>, unknown]> = [
     ["a field that made it unique", Schema.Array(Item).check(Schema.isUnique()), [{ id: 1, x: 1 }, { id: 1, x: 2 }]],
     ["a field that a check counts", Item.check(Schema.isMinProperties(2)), { id: 1, x: 1 }],
+    ["a field that told two members apart", OneOf, { id: 1, email: "a", phone: null }],
     ["a lone surrogate", Schema.String.check(Schema.isPattern(/^[^\ufffd]*$/)), "\ud800"]
   ]
   for (const [loss, schema, value] of lossy) {

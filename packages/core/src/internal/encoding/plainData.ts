@@ -104,7 +104,8 @@ const isPlain = (ast: SchemaAST.AST, allows: CheckRule): boolean => {
     case "Arrays":
       return ast.elements.every(isPlainPart) && ast.rest.every(isPlainPart)
     case "Union":
-      return ast.types.every(isPlainPart)
+      // The mode `oneOf` checks that only one member matches.
+      return ast.types.every(isPlainPart) && (ast.options?.mode !== "oneOf" || allows("oneOf", ast))
     case "TemplateLiteral":
       return ast.parts.every(isPlainPart)
     case "Declaration":
