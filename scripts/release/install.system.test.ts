@@ -14,12 +14,19 @@ const timeout = 900_000
 
 const makeProject = Effect.fnUntraced(function*(files: Readonly<Record<string, string>> = {}) {
   const folder = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
-  for (const [name, text] of Object.entries(files)) Fs.writeFileSync(Path.join(folder, name), text)
+  for (const [name, text] of Object.entries(files)) {
+    Fs.mkdirSync(Path.dirname(Path.join(folder, name)), { recursive: true })
+    Fs.writeFileSync(Path.join(folder, name), text)
+  }
   return folder
 })
 
 const contentsOf = (folder: string): Record<string, string> =>
-  Object.fromEntries(Fs.readdirSync(folder).map((name) => [name, Fs.readFileSync(Path.join(folder, name), "utf8")]))
+  Object.fromEntries(
+    Fs.readdirSync(folder, { recursive: true, encoding: "utf8" })
+      .filter((name) => Fs.statSync(Path.join(folder, name)).isFile())
+      .map((name) => [name, Fs.readFileSync(Path.join(folder, name), "utf8")])
+  )
 
 /** Runs the program without git, which suffices for its decisions. */
 const install = Effect.fnUntraced(function*(cwd: string, ...args: ReadonlyArray<string>) {
@@ -56,16 +63,14 @@ describe("the install from git", () => {
       const cwd = yield* makeProject(files)
       const { output, status } = yield* install(cwd)
       assert.match(output, /3\/3 Installing with npm .* failed[^]*missing\.tgz[^]*The project is unchanged/)
-      assert.deepStrictEqual([status, contentsOf(cwd)], [1, files])
+      assert.deepStrictEqual([status, contentsOf(cwd), Fs.readdirSync(cwd)], [1, files, ["package.json"]])
     }).pipe(Effect.provide(NodeServices.layer)), timeout)
 
   it.live("updates a project with Yarn and CommonJS, and says what to run", () =>
     Effect.gen(function*() {
       const old = "vendor/effect-gossip-core-0.1.0.tgz"
       const manifest = JSON.stringify({ dependencies: { "@effect-gossip/core": `file:${old}` } })
-      const cwd = yield* makeProject({ "package.json": manifest, "yarn.lock": "" })
-      Fs.mkdirSync(Path.join(cwd, "vendor"))
-      Fs.writeFileSync(Path.join(cwd, old), "")
+      const cwd = yield* makeProject({ "package.json": manifest, "yarn.lock": "", [old]: "" })
       const { output, status } = yield* install(cwd)
       assert.strictEqual(status, 0, output)
       assert.match(output, /run: yarn install\n[^]*npm pkg set type=module/)
@@ -79,21 +84,28 @@ describe("the install from git", () => {
       assert.sameMembers(Fs.readdirSync(cwd), ["package.json", "yarn.lock", "vendor"])
     }).pipe(Effect.provide(NodeServices.layer)), timeout)
 
-  it.live.each([
-    { problem: "an unknown choice", manifest: "{}", args: ["al"], message: `Unknown choice "al"` },
-    {
-      problem: "Effect 3",
-      manifest: `{ "dependencies": { "effect": "^3.19.0" } }`,
-      args: [],
-      message: "Upgrade Effect"
-    },
-    { problem: "a broken package.json", manifest: "{", args: [], message: "is not valid JSON" }
-  ])("refuses $problem before it builds", ({ args, manifest, message }) =>
-    Effect.gen(function*() {
-      const cwd = yield* makeProject({ "package.json": manifest })
-      const { output, status } = yield* install(cwd, ...args)
-      assert.include(output, message)
-      assert.notInclude(output, "1/3")
-      assert.deepStrictEqual([status, contentsOf(cwd)], [1, { "package.json": manifest }])
-    }).pipe(Effect.provide(NodeServices.layer)))
+  const withEffect = (range: string) => ({ "package.json": JSON.stringify({ dependencies: { effect: range } }) })
+  const refusals: ReadonlyArray<{ problem: string; files: Record<string, string>; choice?: string; message: string }> =
+    [
+      { problem: "an unknown choice", files: {}, choice: "al", message: `Unknown choice "al"` },
+      { problem: "Effect 3", files: withEffect("^3.19.0"), message: "Upgrade Effect" },
+      {
+        problem: "Effect 3 from a catalog",
+        files: { ...withEffect("catalog:"), "node_modules/effect/package.json": `{ "version": "3.19.0" }` },
+        message: "Upgrade Effect"
+      },
+      { problem: "a broken package.json", files: { "package.json": "{" }, message: "is not valid JSON" },
+      { problem: "a folder of sources", files: { "index.js": "" }, message: "Go to the root of your project" }
+    ]
+  it.live.each(refusals)(
+    "refuses $problem before it builds",
+    ({ choice = "library", files, message }) =>
+      Effect.gen(function*() {
+        const cwd = yield* makeProject(files)
+        const { output, status } = yield* install(cwd, choice)
+        assert.include(output, message)
+        assert.notInclude(output, "1/3")
+        assert.deepStrictEqual([status, contentsOf(cwd)], [1, files])
+      }).pipe(Effect.provide(NodeServices.layer))
+  )
 })

@@ -60,12 +60,20 @@ const findWorkspaceRoot = (folder) => {
  * gets the one that has started this program.
  */
 export const findManager = (project) => {
-  const folders = [project, findWorkspaceRoot(project) ?? project]
+  const workspace = findWorkspaceRoot(project)
+  const folders = [project, workspace ?? project]
   const manager = folders.map(managerOf).find((found) => found !== undefined) ??
     managers.find(({ name }) => process.env.npm_config_user_agent?.startsWith(`${name}/`)) ??
     managers.at(-1)
-  return { ...manager, files: folders.flatMap((folder) => manager.files.map((file) => Path.join(folder, file))) }
+  const files = folders.flatMap((folder) => manager.files.map((file) => Path.join(folder, file)))
+  return { ...manager, files, isInWorkspace: workspace !== undefined }
 }
+
+/** Returns the version of a package in the project or its workspace, or `undefined` if neither has installed it. */
+export const installedVersionOf = (name, project) =>
+  [project, findWorkspaceRoot(project) ?? project]
+    .map((folder) => readManifest(Path.join(folder, "node_modules", name))?.version)
+    .find((version) => version !== undefined)
 
 /** Remembers files, or their absence, and can put them back. */
 export class Snapshot {
