@@ -2,7 +2,7 @@
  * Keeps the decoded values of the entries that an application reads often. All maps of a node share one cache, and so
  * one bound. A row holds plain data, and each read gets a copy, because a caller may change its value.
  *
- * Nothing invalidates a row. It is valid while its entry has the bytes from which it was decoded.
+ * A map calls `forget` when an entry changes, expires or goes, so no deleted value stays in memory.
  *
  * Filling a row costs time, so a value gets one only if that is likely to pay:
  *
@@ -16,8 +16,8 @@ import { neverRead, type StoredEntry } from "../collection/entries.ts"
 /** The bound of the estimated memory of all rows of a node. The last row may exceed it. */
 export const maxCacheSize: number = 32 * 1024 * 1024
 
-/** The memory of a row and of its place in a table, in bytes. */
-const rowSize = 160
+/** The memory of a row and of its places in the tables, in bytes. */
+const rowSize = 260
 
 /** The count of reads wraps around here, because V8 stores a larger number in an object of its own. */
 const maxReads = 2 ** 30 - 1
@@ -26,7 +26,6 @@ export interface Row {
   readonly table: Table
   readonly name: unknown
   readonly entry: StoredEntry
-  readonly encodedValue: string
   readonly value: unknown
   readonly size: number
   /** The position of the row in the cache's list. */
@@ -42,6 +41,8 @@ const detach = (name: unknown): unknown => typeof name === "string" ? JSON.parse
 export class ReadCache {
   readonly #maxSize: number
   readonly #rows: Array<Row> = []
+  /** An entry can have a row under its key, and one under itself, in each table of its map. */
+  readonly #rowsOf = new Map<object, ReadonlyArray<Row>>()
   /** The index of the next row to consider for eviction. */
   #hand = 0
   #size = 0
@@ -51,14 +52,10 @@ export class ReadCache {
     this.#maxSize = maxSize
   }
 
-  /** Returns the valid row with this name, and counts that as a read. The caller must copy the value. */
+  /** Returns the row with this name, and counts that as a read. The caller must copy the value. */
   find(table: Table, name: unknown): Row | undefined {
     const row = table.get(name)
     if (row === undefined) return undefined
-    if (row.entry.encodedValue !== row.encodedValue) {
-      this.#remove(row)
-      return undefined
-    }
     this.#countRead(row.entry)
     return row
   }
@@ -79,22 +76,24 @@ export class ReadCache {
 
   /** Keeps a copy of the entry's decoded value, unless that value is not plain data or is larger than the cache. */
   add(table: Table, name: unknown, entry: StoredEntry, value: unknown): void {
-    // Count the entry too, because the row keeps its bytes in memory after a write or a delete.
-    const size = rowSize + entry.size + (name === entry ? 0 : memoryOf(name)) + memoryOf(value)
+    const size = rowSize + (name === entry ? 0 : memoryOf(name)) + memoryOf(value)
     if (size > this.#maxSize) return
-    const encodedValue = entry.encodedValue!
     const row: Row = {
       table,
       name: detach(name),
       entry,
-      encodedValue,
       value: copy(value),
       size,
       index: this.#rows.length
     }
     table.set(row.name, row)
     this.#rows.push(row)
+    this.#rowsOf.set(entry, [row].concat(this.#rowsOf.get(entry) ?? []))
     this.#size += size
+  }
+
+  forget(entry: object): void {
+    for (const row of this.#rowsOf.get(entry) ?? []) this.#remove(row)
   }
 
   clear(table: Table): void {
@@ -116,6 +115,9 @@ export class ReadCache {
       last.index = row.index
       this.#rows[row.index] = last
     }
+    const others = this.#rowsOf.get(row.entry)!.filter((other) => other !== row)
+    if (others.length > 0) this.#rowsOf.set(row.entry, others)
+    else this.#rowsOf.delete(row.entry)
     row.table.delete(row.name)
     this.#size -= row.size
   }
