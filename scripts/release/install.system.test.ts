@@ -12,6 +12,9 @@ const readme = parseReadme("README.md")
 const isClone = Fs.existsSync(Path.join(root, ".git"))
 const timeout = 900_000
 
+/** pnpm runs these tests, and a new project would otherwise get that package manager. */
+const env = { npm_config_user_agent: "npm/" }
+
 const makeProject = Effect.fnUntraced(function*(files: Readonly<Record<string, string>> = {}) {
   const folder = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
   for (const [name, text] of Object.entries(files)) {
@@ -30,7 +33,10 @@ const contentsOf = (folder: string): Record<string, string> =>
 
 /** Runs the program without git, which suffices for its decisions. */
 const install = Effect.fnUntraced(function*(cwd: string, ...args: ReadonlyArray<string>) {
-  const child = yield* startCommand(process.execPath, [Path.join(import.meta.dirname, "install.js"), ...args], { cwd })
+  const child = yield* startCommand(process.execPath, [Path.join(import.meta.dirname, "install.js"), ...args], {
+    cwd,
+    env
+  })
   return { status: yield* child.ended, output: yield* child.output }
 })
 
@@ -41,10 +47,10 @@ describe("the install from git", () => {
       Effect.gen(function*() {
         const cwd = yield* makeProject()
         const command = readme.install.replace("URL", pathToFileURL(root).href)
-        assert.match(yield* run("sh", ["-ec", command], { cwd }), /^1\/3 .*\n2\/3 .*\n3\/3 .* done\nInstalled/m)
+        assert.match(yield* run("sh", ["-ec", command], { cwd, env }), /^1\/3 .*\n2\/3 .*\n3\/3 .* done\nInstalled/m)
         const { devDependencies } = JSON.parse(Fs.readFileSync(Path.join(cwd, "package.json"), "utf8"))
         assert.deepStrictEqual(Object.keys(devDependencies), ["@effect-gossip/testkit"])
-        yield* run("npm", ["ci"], { cwd })
+        yield* run("npm", ["ci"], { cwd, env })
 
         const main = Path.join(cwd, "main.ts")
         Fs.writeFileSync(main, readme.programs.get("main.ts")!)
