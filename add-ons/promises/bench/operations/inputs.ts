@@ -10,7 +10,7 @@ export type Repeat = (count: number) => Effect.Effect<void>
 /** The operations that an interface has. */
 export type Operations = { readonly [name in Name]?: Repeat }
 
-/** Each operation, with what grows at the scale 10. */
+/** For each operation, the input that is ten times as large at the scale 10. */
 export const sizes = {
   get: "value",
   "get of 10 kB with 200 objects": "nothing",

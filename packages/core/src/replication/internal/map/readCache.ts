@@ -14,7 +14,7 @@ import { copy, memoryOf } from "../../../internal/encoding/plainData.ts"
 import { neverRead, type StoredEntry } from "../collection/entries.ts"
 
 /** The bound of the estimated memory of all rows of a node. The last row may exceed it. */
-export const maxCacheSize: number = 32 * 1024 * 1024
+const maxCacheSize: number = 32 * 1024 * 1024
 
 /** The memory of a row and of its places in the tables, in bytes. */
 const rowSize = 260
