@@ -54,12 +54,12 @@ describe("a run that fails", () => {
     expect(times).toEqual(["00:00"])
   })
 
-  test("is repeated although later runs have failed before the stop", async () => {
+  test("is repeated together with the later runs that have failed before the stop", async () => {
     const { cluster, holder, times } = await startJob("*/10 * * * * *", failAtFirstNode())
     await cluster.advance(22_000)
     await holder.close()
     await cluster.advance(10_000)
-    expect(times).toEqual(["00:00", "00:10", "00:20", "00:00", "00:20", "00:30"])
+    expect(times).toEqual(["00:00", "00:10", "00:20", "00:00", "00:10", "00:20", "00:30"])
   })
 
   test("is not repeated after a minute, although all later runs have failed too", async () => {
@@ -67,7 +67,7 @@ describe("a run that fails", () => {
     await cluster.advance(85_000)
     await holder.close()
     await cluster.advance(10_000)
-    expect(times.slice(5)).toEqual(["00:40", "01:20"])
+    expect(times.slice(5)).toEqual(["00:40", "01:00", "01:20"])
   })
 
   test("is not repeated if a later run has succeeded", async () => {

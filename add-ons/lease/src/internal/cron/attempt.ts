@@ -48,7 +48,8 @@ export interface Holder {
 /**
  * How an attempt has ended. After `Aborted`, `LeaseLost` and `Stopping`, the run is repeated.
  *
- * - `Finished`: the job has succeeded, or has failed by itself in the last attempt that `maxAttempts` allows.
+ * - `Finished`: the job has succeeded.
+ * - `Abandoned`: the job has failed by itself in the last attempt that `maxAttempts` allows.
  * - `Failed`: the job has failed without any sign of a stop. The run is repeated if a stop follows (`recentFailures.ts`).
  * - `Aborted`: the job has failed after the node told it to stop, or has noticed that and returned (`runSignal.ts`).
  * - `LeaseLost`: the job has failed after the end of its lease, but before the node has told it to stop. For example, a
@@ -56,9 +57,9 @@ export interface Holder {
  * - `Stopping`: the job has failed while the application closes its layers. For example, its pool of connections has closed
  *   before the layer that runs the job.
  * - `Building`: the job has failed while the application builds its layers. A build that fails or is interrupted closes its
- *   layers without notice. So the run counts as finished only if the job outlasts the build.
+ *   layers without notice. So the attempt counts only if the job outlasts the build.
  */
-type Ending = "Finished" | "Failed" | "Aborted" | "LeaseLost" | "Stopping" | "Building"
+type Ending = "Finished" | "Abandoned" | "Failed" | "Aborted" | "LeaseLost" | "Stopping" | "Building"
 
 const decideEnding = (
   { holds, isBuilding, isStopping, lease }: Holder,
@@ -71,13 +72,14 @@ const decideEnding = (
   if (!holds(lease.name)) return "LeaseLost"
   if (isStopping()) return "Stopping"
   if (isBuilding()) return "Building"
-  return isLast ? "Finished" : "Failed"
+  return isLast ? "Abandoned" : "Failed"
 }
 
 const logFailure = ({ name, signal }: JobLease, ending: Ending, cause: Cause.Cause<unknown>): Effect.Effect<void> => {
   const failed = `a run of the job ${name} has failed`
   switch (ending) {
     case "Finished":
+    case "Abandoned":
     case "Failed":
     case "Building":
       return Effect.logError(failed, cause)
@@ -109,7 +111,7 @@ export const runAttempt = Effect.fnUntraced(function*<A, E, R>(
   job: Job<CronRun, A, E, R>
 ) {
   const { failures, holds, isBuilding, isStopping, lease, planner, record, recordsForStop } = holder
-  const { failed, finished, nextRunAt, period, started, time, withdrawn } = attempt
+  const { abandoned, failed, finished, nextRunAt, period, started, time, withdrawn } = attempt
   const { name } = lease
   recordsForStop.set(name, withdrawn)
   // If this fiber is interrupted while it records the start, cancel the attempt. The job has not run yet, so the
@@ -118,18 +120,18 @@ export const runAttempt = Effect.fnUntraced(function*<A, E, R>(
   const outcome = yield* Effect.onError(record.save(started), () => withdraw)
   const isStartRecorded = outcome === "Saved"
   if (isStartRecorded && holds(name)) {
+    const recordEnd = (end: LastRun): void => {
+      recordsForStop.set(name, end)
+      record.saveLater(end)
+    }
     // Record the end of the run in `onEnd`, where no interruption can prevent it. For example, a promise resolves
     // during a shutdown, or a run blocks the event loop until the lease has expired and then finishes. Without the
     // record, the next holder would repeat the finished run.
     const onEnd = Effect.fnUntraced(function*(runSignal: RunSignal, exit: Exit.Exit<unknown, unknown>) {
       const ending = decideEnding(holder, attempt, runSignal, exit)
-      if (ending === "Finished") {
-        recordsForStop.set(name, finished)
-        record.saveLater(finished)
-      }
-      // A stop must not withdraw a failed attempt, because that attempt counts towards `maxAttempts`.
-      if (ending === "Failed") recordsForStop.set(name, failed)
-      else failures.clear()
+      if (ending === "Finished") recordEnd(finished)
+      if (ending === "Abandoned") recordEnd(abandoned)
+      if (ending === "Failed") recordEnd(failed)
       if (Exit.isFailure(exit)) yield* logFailure(lease, ending, exit.cause)
       return ending
     })
@@ -142,13 +144,18 @@ export const runAttempt = Effect.fnUntraced(function*<A, E, R>(
         report,
         (exit) => onEnd(runSignal, exit)
       )
-    switch (yield* holder.watchRun(period, withRunSignal(lease.signal, run))) {
+    const ending = yield* holder.watchRun(period, withRunSignal(lease.signal, run))
+    const endedAt = yield* Clock.currentTimeMillis
+    switch (ending) {
       case "Finished":
         yield* record.save(finished)
         break
+      case "Abandoned":
+        yield* record.save(abandoned)
+        break
       case "Failed":
-        yield* failures.keepOpen(attempt)
-        yield* record.save(finished)
+        failures.add(time, endedAt)
+        yield* record.save(failed)
         break
       case "Aborted":
         return yield* Effect.interrupt
@@ -157,13 +164,15 @@ export const runAttempt = Effect.fnUntraced(function*<A, E, R>(
       case "Stopping":
         // Do not repeat the run at once, because it would fail again. Usually the stop interrupts this wait, but not if
         // the job belongs to another application on the same node. `nextRunAt` can be over, so it is no limit here.
-        yield* waitWhile(isStopping, planner.nextTime(yield* Clock.currentTimeMillis))
+        yield* waitWhile(isStopping, planner.nextTime(endedAt))
         yield* record.save(withdrawn)
         break
       case "Building":
         // If the build has failed, the closing of its layers interrupts this wait, and the run is repeated.
-        yield* waitWhile(isBuilding, Math.min(nextRunAt, (yield* Clock.currentTimeMillis) + maxBuildWait))
-        yield* record.save(finished)
+        yield* waitWhile(isBuilding, Math.min(nextRunAt, endedAt + maxBuildWait))
+        // A build that has succeeded has not caused the failure. One that still runs may yet fail.
+        failures.add(time, endedAt)
+        yield* record.save(isBuilding() && !attempt.isLast ? failed : abandoned)
     }
   } else if (isStartRecorded) {
     // The lease was lost before the job could start.

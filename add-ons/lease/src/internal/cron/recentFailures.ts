@@ -1,66 +1,46 @@
 /**
- * Keeps a failed run unfinished for a minute, because a shutdown may have caused the failure.
+ * Remembers the runs that have failed at this holder of a job's lease, until their failures are final.
  *
- * The node does not see every shutdown begin. For example, a framework closes the database, drains its server, and only
- * then closes the node. So the record of the job keeps the failed attempt open. If the node stops, crashes or loses the
- * lease in that minute, the next holder repeats the run. The attempt counts towards `maxAttempts`, so that a job with a bug
- * does not run again at each restart.
+ * A shutdown may have caused a failure, and the node does not see every shutdown begin. For example, a framework closes
+ * the database, drains its server, and only then closes the node. So a failed run stays open in the job's record for a
+ * minute. This holder does not repeat it, but the next one does. The attempt counts towards `maxAttempts`, so that a job
+ * with a bug does not run again at each restart.
  *
- * Later runs start on time meanwhile. If one of them succeeds, the process still works, and all failures are final. If they
- * fail too, the record names the oldest failure that is not final, and the later runs count as missed. The record has
- * room for one run, so a later run that is in progress takes the place of the failures, because it is certainly unfinished.
+ * Later runs start on time meanwhile. If one of them succeeds, the process still works, and all failures are final.
  */
-import * as Clock from "effect/Clock"
-import * as Effect from "effect/Effect"
-import type { Attempt } from "./cronPlanner.ts"
-import type { JobRecord } from "./jobRecord.ts"
-import { type Attempts, stepOf } from "./lastRun.ts"
+import type { OpenRun } from "./lastRun.ts"
 
 /** The time after which a failure is final, in milliseconds. A shutdown ends within its grace period. */
 const maxStopDelay = 60_000
 
-/** How often the wait reads the wall clock, in milliseconds, because a timer ignores changes of that clock. */
-const checkInterval = 1000
-
-interface Failure {
-  readonly attempts: Attempts
-  /** The Unix time of the failure. */
-  readonly at: number
-}
-
-/** The failed runs of one holder of the lease that are not final yet. */
 export class RecentFailures {
-  readonly #record: JobRecord
-  #failures: ReadonlyArray<Failure> = []
+  /** The Unix time of each failure, by the scheduled time of its run. */
+  readonly #failedAt = new Map<number, number>()
 
-  constructor(record: JobRecord) {
-    this.#record = record
+  get isEmpty(): boolean {
+    return this.#failedAt.size === 0
   }
 
-  clear(): void {
-    this.#failures = []
+  add(scheduledAt: number, failedAt: number): void {
+    this.#failedAt.set(scheduledAt, failedAt)
   }
 
-  /** Adds an attempt that has just failed. Returns when all failures are final, or when the next run is due. */
-  keepOpen({ failed, nextRunAt }: Attempt): Effect.Effect<void> {
-    return Effect.gen({ self: this }, function*() {
-      this.#failures = [...this.#failures, { attempts: failed.attempts, at: yield* Clock.currentTimeMillis }]
-      let recorded: Attempts | undefined
-      while (true) {
-        const now = yield* Clock.currentTimeMillis
-        // The distance counts in both directions, so that a clock that is set back does not prolong the wait.
-        this.#failures = this.#failures.filter(({ at }) => Math.abs(now - at) < maxStopDelay)
-        const [oldest] = this.#failures
-        if (oldest === undefined || now >= nextRunAt) return
-        if (oldest.attempts === recorded) {
-          yield* Effect.sleep(Math.min(Math.ceil(nextRunAt - now), checkInterval))
-          continue
-        }
-        recorded = oldest.attempts
-        const attempts = { ...recorded, step: stepOf(this.#record.last) + 1 }
-        const outcome = yield* this.#record.save({ ...failed, attempts })
-        if (outcome === "Superseded") return
-      }
-    })
+  has({ time }: OpenRun): boolean {
+    return this.#failedAt.has(time)
+  }
+
+  /** Forgets the failures of all other runs. */
+  retain(runs: ReadonlyArray<OpenRun>): void {
+    const times = new Set(runs.map(({ time }) => time))
+    for (const time of this.#failedAt.keys()) {
+      if (!times.has(time)) this.#failedAt.delete(time)
+    }
+  }
+
+  /** Returns the milliseconds until the failure of a run is final, or `Infinity` if the run has not failed here. */
+  timeUntilFinal({ time }: OpenRun, now: number): number {
+    const failedAt = this.#failedAt.get(time)
+    // The distance counts in both directions, so that a clock that is set back does not prolong the wait.
+    return failedAt === undefined ? Infinity : maxStopDelay - Math.abs(now - failedAt)
   }
 }

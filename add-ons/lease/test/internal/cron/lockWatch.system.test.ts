@@ -1,6 +1,7 @@
 /** A lock with the name of a job that other processes schedule. */
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
+import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { logFormattedTo } from "../../../../../packages/core/test/support/logs.ts"
@@ -54,6 +55,24 @@ it("gets its turn although the next run is always due", () => {
     yield* sim.on("n2", Effect.timeout(lock, "4 seconds"))
   })
   assert.strictEqual(locks, 1)
+})
+
+it.each([
+  ["waits until a failure is final, so that the run is not repeated", "10 0 * * * *", 70, [10]],
+  ["runs when the next run is due, and the next holder repeats the failed one", "10,30 0 * * * *", 30, [10, 10, 30]]
+])("%s", (_, schedule, lockedAt, expected) => {
+  const seconds: Array<number> = []
+  const job = ({ scheduledAt }: Lease.CronRun) =>
+    seconds.push(DateTime.getPartUtc(scheduledAt, "second")) === 1 ? Effect.fail("card declined") : Effect.void
+  Simulation.runSync({ nodes: 2, layer: LeaseTest.layer(), minimumLogLevel: "None" }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.on("n0", Effect.forkScoped(Lease.cron("import", schedule, job)))
+      yield* sim.advance("11 seconds")
+      yield* sim.on("n1", Lease.withLease("import", Effect.void))
+      assert.strictEqual(Math.floor(sim.now() / 1000), lockedAt)
+      yield* sim.advance("5 seconds")
+    }))
+  assert.deepStrictEqual(seconds, expected)
 })
 
 it.each([

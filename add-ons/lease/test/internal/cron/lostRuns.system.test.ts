@@ -1,11 +1,15 @@
 /** No run is lost to a later run, or to the loss of its lease. */
+import * as Gossip from "@effect-gossip/core/Gossip"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { Status } from "@effect-gossip/core/Status"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { assert, it } from "@effect/vitest"
+import { assert, describe, it } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Random from "effect/Random"
 import * as Lease from "../../../src/Lease.ts"
 import * as LeaseTest from "../../../src/LeaseTest.ts"
 
@@ -61,17 +65,152 @@ it.each([
   assert.strictEqual(attempts, 2)
 })
 
-it("repeats the interrupted run, and not the failed one before it, although further runs have become due", () => {
+type Sim = Simulation.Simulation<Lease.Lease>
+
+const secondOf = ({ scheduledAt }: Lease.CronRun): number => DateTime.toEpochMillis(scheduledAt) / 1000 % 86_400
+
+const until = (sim: Sim, second: number) => Effect.suspend(() => sim.advance(second * 1000 - sim.now()))
+
+const declined = Effect.fail("card declined")
+
+/** Runs a job at one node. Its first attempts do the given `work`, and all others succeed. Returns their scheduled seconds. */
+const attemptsOf = (
+  schedule: string,
+  work: ReadonlyArray<Effect.Effect<unknown, string>>,
+  program: (sim: Sim) => Effect.fn.Return<void, Error>
+): ReadonlyArray<number> => {
   const seconds: Array<number> = []
-  const layer = scheduling("*/10 * * * * *", ({ scheduledAt }) => {
-    seconds.push(DateTime.getPartUtc(scheduledAt, "second"))
-    return [Effect.fail("card declined"), Effect.never][seconds.length - 1] ?? Effect.void
+  const layer = scheduling(schedule, (run) => work[seconds.push(secondOf(run)) - 1] ?? Effect.void)
+  Simulation.runSync({ nodes: 1, layer, minimumLogLevel: "None" }, (sim) => Effect.gen(() => program(sim)))
+  return seconds
+}
+
+describe("failed runs", () => {
+  const everyTenSeconds = "*/10 * * * * *"
+
+  it.each(["stop", "crash"] as const)("are repeated in order if a %s interrupts a later run", (end) => {
+    const seconds = attemptsOf(everyTenSeconds, [declined, declined, Effect.never], function*(sim) {
+      yield* until(sim, 31)
+      yield* sim[end]("n0")
+      yield* until(sim, 51)
+      yield* sim.start("n0")
+      yield* until(sim, 59.5)
+    })
+    assert.deepStrictEqual(seconds, [10, 20, 30, 10, 20, 30, 50])
   })
-  Simulation.runSync({ nodes: 1, layer, minimumLogLevel: "None" }, (sim) =>
-    Effect.gen(function*() {
-      yield* sim.advance("21 seconds")
-      yield* sim.perform(Operation.fullRestart({ downtime: "10 seconds" }))
-      yield* sim.advance(39_000 - sim.now())
-    }))
-  assert.deepStrictEqual(seconds, [10, 20, 20, 30])
+
+  it("are repeated if the node loses its lease during a later run", () => {
+    const seconds = attemptsOf(everyTenSeconds, [declined, Effect.never], function*(sim) {
+      yield* sim.inject(Fault.storeOutage({ at: "21 seconds", for: "4 seconds" }))
+      yield* until(sim, 35)
+    })
+    assert.deepStrictEqual(seconds, [10, 20, 10, 20, 30])
+  })
+
+  it("are each repeated once if a second stop interrupts the repetitions", () => {
+    const work = [declined, declined, declined, Effect.void, Effect.never]
+    const seconds = attemptsOf(everyTenSeconds, work, function*(sim) {
+      for (const second of [31, 35]) {
+        yield* until(sim, second)
+        yield* sim.stop("n0")
+        yield* sim.start("n0")
+      }
+      yield* until(sim, 45)
+    })
+    assert.deepStrictEqual(seconds, [10, 20, 30, 10, 20, 20, 30, 40])
+  })
+
+  it("do not hide that a later run crashes its process", () => {
+    const work = Array.from({ length: 3 }, () => [declined, Effect.never]).flat()
+    const seconds = attemptsOf("10,20 0 * * * *", work, function*(sim) {
+      for (const second of [21, 40, 60]) {
+        yield* until(sim, second)
+        yield* sim.crash("n0")
+        yield* sim.start("n0")
+      }
+      yield* until(sim, 120)
+      const { problems } = yield* sim.on("n0", Status.use(({ get }) => get))
+      assert.include(problems.map(({ kind }) => kind), "RunsSkipped")
+    })
+    assert.deepStrictEqual(seconds, [10, 20, 10, 20, 10, 20])
+  })
+
+  it("do not count as crashes, however many there are", () => {
+    const work = [...Array.from({ length: 8 }, () => declined), Effect.never]
+    const seconds = attemptsOf("*/5 0 * * * *", work, function*(sim) {
+      yield* until(sim, 46)
+      const { problems } = yield* sim.on("n0", Status.use(({ get }) => get))
+      assert.isEmpty(problems)
+      yield* sim.crash("n0")
+      yield* sim.start("n0")
+      yield* until(sim, 54)
+    })
+    const attempted = [5, 10, 15, 20, 25, 30, 35, 40, 45]
+    assert.deepStrictEqual(seconds, [...attempted, ...attempted, 50])
+  })
+
+  it("are repeated if the next run was due before their application had failed to build", () => {
+    const seconds: Array<number> = []
+    const job = (work: Effect.Effect<void, string>) =>
+      Lease.cron("export", everyTenSeconds, (run) => {
+        seconds.push(secondOf(run))
+        return work
+      })
+    const Application = Gossip.provideNode(Layer.effectDiscard(job(declined)), Layer.effect(Readiness, Readiness))
+    Simulation.runSync(
+      { nodes: 1, layer: LeaseTest.layer(), minimumLogLevel: "None" },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.on("n0", Effect.timeoutOption(Layer.launch(Application), "25 seconds"))
+          yield* sim.on("n0", Effect.timeoutOption(job(Effect.void), "3 seconds"))
+        })
+    )
+    assert.deepStrictEqual(seconds, [10, 20, 10, 20])
+  })
+
+  it("get at most maxAttempts each, however often their process restarts", () => {
+    const seconds = attemptsOf("*/2 * * * * *", Array.from({ length: 1000 }, () => declined), function*(sim) {
+      for (let second = 7; second < 80; second += 7) {
+        yield* until(sim, second)
+        yield* sim.stop("n0")
+        yield* sim.start("n0")
+      }
+    })
+    const counts = seconds.map((second) => seconds.filter((other) => other === second).length)
+    assert.strictEqual(Math.max(...counts), 3)
+  })
+
+  it.each([1, 2, 3, 4, 5])(
+    "succeed once and in order, whenever the database closes before its node (seed %d)",
+    (seed) => {
+      const closed = new Set<string>()
+      const started = new Set<number>()
+      const done: Array<number> = []
+      const layer = ({ name }: Simulation.SimulatedNode) =>
+        scheduling(
+          "*/3 * * * * *",
+          Effect.fnUntraced(function*(run) {
+            started.add(secondOf(run))
+            yield* Effect.sleep(yield* Random.nextIntBetween(1, 2500))
+            if (closed.has(name)) return yield* Effect.fail("the pool is closed")
+            done.push(secondOf(run))
+          })
+        )
+      Simulation.runSync({ nodes: 3, seed, layer, minimumLogLevel: "None" }, (sim) =>
+        Effect.gen(function*() {
+          for (const node of ["n0", "n1", "n2", "n0", "n1", "n2"]) {
+            closed.add(node)
+            yield* sim.advance(yield* Random.nextIntBetween(1, 20_000))
+            yield* sim.stop(node)
+            closed.delete(node)
+            yield* sim.start(node)
+            yield* sim.advance("30 seconds")
+          }
+        }))
+      // The end of the simulation can interrupt the last run.
+      const expected = [...started].slice(0, -1)
+      assert.isAbove(expected.length, 50)
+      assert.deepStrictEqual(done.slice(0, expected.length), expected)
+    }
+  )
 })
