@@ -24,6 +24,23 @@ it("a short window stays apart from a long one that ends at the same time", () =
   assert.deepStrictEqual([take(10, 10_000), take(10, 5000), take(10, 5000, 5000), take(10, 10_000, 5000)], [1, 1, 1, 2])
 })
 
+it("a long window keeps its count if a short one with the same limit begins so that both end together", () => {
+  const take = taker(new Counts(10))
+  const lastMinute = hour - 60_000
+  take(5, hour)
+  take(5, 60_000, lastMinute)
+  assert.deepStrictEqual([take(5, hour, lastMinute + 2000), take(5, 60_000, lastMinute + 2000)], [3, 1])
+})
+
+it("a long window keeps its count if another node sends it with the length of a short one", () => {
+  const counts = new Counts(10)
+  const take = taker(counts)
+  take(5, hour)
+  const sent = { level: 2, timeToLive: 60_000, age: 0, rate: { limit: 5, refillMillis: 12_000 } }
+  counts.merge(keyOf("window", "ada"), sent, "other", hour - 60_000)
+  assert.strictEqual(take(5, hour, hour - 50_000), 3)
+})
+
 it("a bucket stays apart from one that is full when its window would end", () => {
   const take = taker(new Counts(10), keyOf("bucket", "ada"))
   assert.deepStrictEqual([take(60, 60_000), take(60, 1000)], [59, 59])
