@@ -59,7 +59,7 @@ it("gets its turn although the next run is always due", () => {
 
 it.each([
   ["waits until a failure is final, so that the run is not repeated", "10 0 * * * *", 70, [10]],
-  ["runs when the next run is due, and the next holder repeats the failed one", "10,30 0 * * * *", 30, [10, 10, 30]]
+  ["runs when the next run is due, which makes the failure final", "10,30 0 * * * *", 30, [10, 30]]
 ])("%s", (_, schedule, lockedAt, expected) => {
   const seconds: Array<number> = []
   const job = ({ scheduledAt }: Lease.CronRun) =>

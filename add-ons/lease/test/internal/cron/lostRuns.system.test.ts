@@ -120,6 +120,28 @@ describe("failed runs", () => {
     assert.deepStrictEqual(seconds, [10, 20, 30, 10, 20, 20, 30, 40])
   })
 
+  it("are repeated although a frozen former holder has finished an earlier run meanwhile", () => {
+    const failed: Array<number> = []
+    const done: Array<number> = []
+    let frozen: string | undefined
+    const layer = ({ name }: Simulation.SimulatedNode) =>
+      scheduling(everyTenSeconds, (run) => {
+        frozen ??= name
+        const record = (list: Array<number>) => Effect.sync(() => list.push(secondOf(run)))
+        if (name !== frozen) return Effect.andThen(record(failed), declined)
+        return Effect.uninterruptible(Effect.delay(record(done), "200 millis"))
+      })
+    Simulation.runSync({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
+      Effect.gen(function*() {
+        yield* until(sim, 10.1)
+        yield* sim.inject(Fault.pause(frozen!, { for: "32 seconds" }))
+        yield* until(sim, 51)
+        yield* sim.stop(frozen === "n0" ? "n1" : "n0")
+        yield* until(sim, 59)
+      }))
+    assert.deepStrictEqual({ failed, done }, { failed: [10, 20, 30, 40, 50], done: [10, 20, 30, 40, 50] })
+  })
+
   it("do not hide that a later run crashes its process", () => {
     const work = Array.from({ length: 3 }, () => [declined, Effect.never]).flat()
     const seconds = attemptsOf("10,20 0 * * * *", work, function*(sim) {

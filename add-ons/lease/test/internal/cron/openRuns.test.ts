@@ -15,13 +15,15 @@ const midnight = 1_767_225_600_000
 
 const openRun = (second: number, ofRun = 1) => ({ time: midnight + second * 1000, ofRun })
 
+const toRow = ({ ofRun, time }: ReturnType<typeof openRun>) => [time, ofRun] as const
+
 it.each([
   ["in any order", openRun(20), [openRun(30), openRun(10)], [10, 20, 30]],
   ["once, although an older release has left its own attempt in the list", openRun(30), [openRun(30, 2)], [30]],
   ["unless it has no attempts left", openRun(30, 3), [openRun(10), openRun(20, 3)], [10]],
   ["unless an older release has used up its attempts", openRun(30, 3), [openRun(30)], []]
-])("repeats each stored run %s", (_, latest, otherRuns, expected) => {
-  const attempts = { step: 1, ...latest, inRow: 0, pausedUntil: 0, otherRuns }
+])("repeats each stored run %s", (_, latest, others, expected) => {
+  const attempts = { step: 1, ...latest, inRow: 0, pausedUntil: 0, otherRuns: others.map(toRow) }
   const runs = [["report", { version: 1, time: midnight, attempts }]]
   const storeRuns = Effect.gen(function*() {
     const store = yield* LeaseStore
@@ -51,11 +53,11 @@ it.each([
   ["a write", plan],
   ["the recovery of a lost table", withoutExcessRecords]
 ])("%s keeps each job, and only as many further open runs as fit into the table", (_, change) => {
-  const otherRuns = Array.from({ length: 60 }, (_, second) => openRun(second))
+  const otherRuns = Array.from({ length: 60 }, (_, second) => toRow(openRun(second)))
   const record = { version: 1, time: midnight, attempts: { step: 1, ...openRun(60), inRow: 1, otherRuns } }
   const runs = Array.from({ length: 1000 }, (_, index) => [`job-${index}`, record] as const)
   const table = change({ ...emptyTable("a"), runs })
   assert.isAtMost(JSON.stringify(table).length, maxValueSize)
   assert.lengthOf(table.runs.filter(([, { attempts }]) => attempts?.time === record.attempts.time), 1000)
-  assert.deepStrictEqual(table.runs[0], runs[0])
+  assert.deepStrictEqual(table.runs.at(-1), runs.at(-1))
 })
