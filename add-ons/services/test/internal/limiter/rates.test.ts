@@ -41,6 +41,30 @@ it("a long window keeps its count if another node sends it with the length of a 
   assert.strictEqual(take(5, hour, hour - 50_000), 3)
 })
 
+it("a long window that another node sends keeps its count, although a short one ends with it", () => {
+  const counts = new Counts(10)
+  const take = taker(counts)
+  take(5, 60_000)
+  const sent = { level: 4, timeToLive: 60_000, age: 0, rate: { limit: 5, refillMillis: hour / 5 } }
+  counts.merge(keyOf("window", "ada"), sent, "other", 0)
+  assert.deepStrictEqual([take(5, hour, 10_000), take(5, 60_000, 10_000)], [5, 1])
+})
+
+it.each([130, 310, 2100, 7300])(
+  "a window of whole seconds until the next minute is exact, with a request every %d ms",
+  (pause) => {
+    const take = taker(new Counts(10))
+    let admitted = 0
+    for (let now = 0; now < hour; now += pause) {
+      // A running count keeps the expired ones of its key.
+      take(1_000_000, 24 * hour, now)
+      const secondsLeft = Math.ceil((60_000 - now % 60_000) / 1000)
+      if (take(5, 1000 * secondsLeft, now) <= 5) admitted++
+    }
+    assert.strictEqual(admitted, 5 * 60)
+  }
+)
+
 it("a bucket stays apart from one that is full when its window would end", () => {
   const take = taker(new Counts(10), keyOf("bucket", "ada"))
   assert.deepStrictEqual([take(60, 60_000), take(60, 1000)], [59, 59])
