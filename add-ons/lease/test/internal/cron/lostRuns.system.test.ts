@@ -139,7 +139,8 @@ describe("failed runs", () => {
         yield* sim.stop(frozen === "n0" ? "n1" : "n0")
         yield* until(sim, 59)
       }))
-    assert.deepStrictEqual({ failed, done }, { failed: [10, 20, 30, 40, 50], done: [10, 20, 30, 40, 50] })
+    // The first run repeats too, because its end has come too late to be recorded.
+    assert.deepStrictEqual({ failed, done }, { failed: [10, 20, 30, 40, 50], done: [10, 10, 20, 30, 40, 50] })
   })
 
   it("do not hide that a later run crashes its process", () => {
@@ -235,4 +236,27 @@ describe("failed runs", () => {
       assert.deepStrictEqual(done.slice(0, expected.length), expected)
     }
   )
+})
+
+it("repeats a last attempt that a stop interrupts, although a frozen former holder has finished an earlier run", () => {
+  const done: Array<number> = []
+  let frozen: string | undefined
+  const layer = ({ name }: Simulation.SimulatedNode) => {
+    const job = (run: Lease.CronRun) => {
+      frozen ??= name
+      const work = Effect.delay(Effect.sync(() => done.push(secondOf(run))), "200 millis")
+      return name === frozen ? Effect.uninterruptible(work) : Effect.never
+    }
+    const cron = Lease.cron("export", "*/20 * * * * *", job, { maxAttempts: 1 })
+    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(cron)), LeaseTest.layer())
+  }
+  Simulation.runSync({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
+    Effect.gen(function*() {
+      yield* until(sim, 20.1)
+      yield* sim.inject(Fault.pause(frozen!, { for: "22 seconds" }))
+      yield* until(sim, 50)
+      yield* sim.stop(frozen === "n0" ? "n1" : "n0")
+      yield* until(sim, 59)
+    }))
+  assert.deepStrictEqual(done, [20, 40])
 })
