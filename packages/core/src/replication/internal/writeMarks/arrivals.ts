@@ -65,8 +65,11 @@ const toRefusal = (name: string, { node }: AwaitedMark, { reason }: RefusedData)
 export const makeAwaitMarks = Effect.fnUntraced(function*(
   { handles, localCopies, node, protocol }: Pick<NodeParts, "handles" | "localCopies" | "node" | "protocol">
 ): Effect.fn.Return<AwaitMarks, never, Scope.Scope> {
-  /** Each collection has one search at a time. It outlives a wait, because its exchange cannot be cancelled. */
-  const searches = yield* FiberMap.make<CollectionHandle, Search>()
+  /**
+   * Each collection has one search at a time. It outlives a wait, because its exchange cannot be cancelled. The key is the
+   * name, because a `FiberMap` compares objects by their contents, and those of a handle change.
+   */
+  const searches = yield* FiberMap.make<string, Search>()
   const searched = new WeakMap<CollectionHandle, RecentMap<string, true>>()
 
   const isMissing = (handle: CollectionHandle, mark: AwaitedMark): boolean =>
@@ -100,11 +103,11 @@ export const makeAwaitMarks = Effect.fnUntraced(function*(
   const searchUntilFound = Effect.fnUntraced(
     function*(handle: CollectionHandle, mark: AwaitedMark): Effect.fn.Return<Arrival> {
       while (isMissing(handle, mark)) {
-        const running = Option.getOrUndefined(FiberMap.getUnsafe(searches, handle))
+        const running = Option.getOrUndefined(FiberMap.getUnsafe(searches, handle.name))
         if (running !== undefined) yield* Fiber.await(running)
         else if (!canSearch(handle, mark)) yield* Effect.sleep(checkInterval)
         else {
-          const result = yield* Fiber.join(yield* FiberMap.run(searches, handle, search(handle, mark)))
+          const result = yield* Fiber.join(yield* FiberMap.run(searches, handle.name, search(handle, mark)))
           if (result._tag === "Refused") return toRefusal(handle.name, mark, result.data)
           if (result._tag === "Unanswered") yield* Effect.sleep(searchPause)
         }
