@@ -55,6 +55,28 @@ describe("no update is lost", () => {
     )
   }
 
+  const cleanUps = {
+    "deletes an entry": (shop: Shop["Service"], count: number) => shop.delete(`order ${count - 2}`),
+    "deletes several entries": (shop: Shop["Service"], count: number) => shop.deleteAll([`order ${count - 2}`, "none"]),
+    "writes an entry that expires": (shop: Shop["Service"], count: number) =>
+      shop.set(`receipt ${count}`, 1, { timeToLive: "20 millis" })
+  }
+  for (const [title, cleanUp] of Object.entries(cleanUps)) {
+    it.simulation(
+      `if the work also ${title}`,
+      { nodes: 3, link: { loss: 0.05 }, layer },
+      (sim) =>
+        Effect.gen(function*() {
+          const work = Effect.tap(
+            sell,
+            (count) => Shop.use((shop): Effect.Effect<unknown, Error> => cleanUp(shop, count))
+          )
+          yield* sim.advance("3 seconds")
+          assert.deepStrictEqual(yield* compete(sim, sim.running(), 30, Lease.withLease("stock", work)), upTo(90))
+        })
+    )
+  }
+
   it.simulation(
     "in a CRDT",
     { nodes: 3, link: { loss: 0.05 }, layer: Layer.merge(Tickets.layer, layer) },
@@ -129,6 +151,61 @@ describe("no update is lost", () => {
       yield* sim.on("n0", sellLocked)
       yield* Effect.forkChild(sim.stop("n0"))
       assert.strictEqual(yield* sim.on("n2", sellLocked), 2)
+    }))
+})
+
+describe("an async function", () => {
+  const options = { nodes: 2, layer, clock: "TestClock" } as const
+  const inFunction = <A, E, R>(name: string, work: Effect.Effect<A, E, R>) =>
+    Effect.flatMap(Effect.context<R>(), (context) =>
+      Lease.withLease(name, async () => {
+        await Promise.resolve()
+        return Effect.runPromiseWith(context)(work)
+      }))
+
+  const locks = {
+    "by itself": () => inFunction("stock", sell),
+    "around another lock": (other: string) => inFunction("stock", Lease.withLease(other, sell)),
+    "inside another lock": (other: string) => Lease.withLease(other, inFunction("stock", sell)),
+    "whose outer lock protects the map": (other: string) => Lease.withLease("stock", inFunction(other, sell))
+  }
+  for (const [title, lock] of Object.entries(locks)) {
+    it.simulation(
+      `${title} loses no update that it makes with Effect.runPromise`,
+      options,
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("3 seconds")
+          yield* sim.inject(Fault.partition(["n0"], { for: "2 seconds" }))
+          yield* sim.on("n0", lock("first"))
+          assert.strictEqual(yield* sim.on("n1", lock("second")), 2)
+        })
+    )
+  }
+
+  it.simulation(
+    "does not wait for the writes that other code has made during its work",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        const slowLock = inFunction("import", Effect.sleep("1 second"))
+        yield* sim.advance("3 seconds")
+        yield* sim.partition(["n0"])
+        yield* sim.on("n0", Effect.all([slowLock, Effect.delay(sell, "500 millis")], { concurrency: "unbounded" }))
+        assert.isTrue(Option.isSome(yield* sim.on("n1", Effect.timeoutOption(slowLock, "3 seconds"))))
+      })
+  )
+
+  const lines: Array<string> = []
+  it.simulation("that waits for its own lock logs the cause", {
+    ...options,
+    parts: logTo(lines),
+    minimumLogLevel: "Warn"
+  }, (sim) =>
+    Effect.gen(function*() {
+      const inner = Effect.timeoutOption(Lease.withLease("stock", Effect.void), "5 seconds")
+      yield* sim.on("n0", inFunction("stock", inner))
+      assert.match(lines.join("\n"), /the lock stock is taken inside the same lock/)
     }))
 })
 

@@ -40,6 +40,9 @@ export interface WriteObserver {
   readonly onOpen: Effect.Effect<void, string>
 }
 
+/** Returns the observer of the code that is running now, if it has one. */
+export type FindObserver = () => WriteObserver | undefined
+
 /** Observes what the fibers with this reference do to maps and CRDTs. */
 export const WriteObserver: Context.Reference<WriteObserver | undefined> = Context.Reference(
   "@effect-gossip/core/replication/internal/writeMarks/writeMark/WriteObserver",
