@@ -99,6 +99,32 @@ describe("no update is lost", () => {
       assert.strictEqual(yield* sim.on("n1", sellInside("second")), 2)
     }))
 
+  it.simulation(
+    "if the lease table is full, and the leases are still renewed and released",
+    { nodes: 2, layer },
+    (sim) =>
+      Effect.gen(function*() {
+        const fillTable = Effect.gen(function*() {
+          const lease = yield* Lease.Lease
+          const held: Array<string> = []
+          for (const count of [1500, 256, 128, 64, 32, 16, 8, 4, 2, 1, 1]) {
+            held.push(...yield* lease.acquire(upTo(count).map((index) => `${held.length + index}`.padStart(128, "x"))))
+          }
+          yield* Effect.forkScoped(Effect.forever(Effect.delay(lease.refresh(held), "500 millis")))
+        })
+        yield* sim.advance("3 seconds")
+        const first = yield* Effect.forkChild(sim.on("n0", Lease.withLease("stock", Effect.delay(sell, "10 seconds"))))
+        yield* sim.advance("1 second")
+        const second = yield* Effect.forkChild(sim.on("n1", sellLocked))
+        yield* sim.advance("1 second")
+        yield* sim.on("n0", fillTable)
+        const refusal = yield* Effect.flip(sim.on("n1", Lease.withLease("y".repeat(128), Effect.void)))
+        assert.strictEqual(refusal.reason._tag, "InvalidOption")
+        yield* sim.inject(Fault.partition(["n0"], { at: 12_900 - sim.now(), for: "500 millis" }))
+        assert.deepStrictEqual(yield* Fiber.joinAll([first, second]), [1, 2])
+      })
+  )
+
   it.simulation("if the work has failed after its write", { nodes: 2, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("3 seconds")
