@@ -65,6 +65,12 @@ it.each([130, 310, 2100, 7300])(
   }
 )
 
+it("a computed window keeps its count while its length equals that of another limit", () => {
+  const take = taker(new Counts(10))
+  const levels = [take(5, 60_000), take(1000, 30_000, 20_000), take(5, 30_000, 30_000), take(1000, 30_000, 30_000)]
+  assert.deepStrictEqual(levels, [1, 1, 2, 2])
+})
+
 it("a bucket stays apart from one that is full when its window would end", () => {
   const take = taker(new Counts(10), keyOf("bucket", "ada"))
   assert.deepStrictEqual([take(60, 60_000), take(60, 1000)], [59, 59])
