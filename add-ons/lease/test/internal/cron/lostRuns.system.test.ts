@@ -8,6 +8,7 @@ import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Random from "effect/Random"
 import * as Lease from "../../../src/Lease.ts"
@@ -259,4 +260,19 @@ it("repeats a last attempt that a stop interrupts, although a frozen former hold
       yield* until(sim, 59)
     }))
   assert.deepStrictEqual(done, [20, 40])
+})
+
+it("records the late end of a repeated run if that changes none of the later runs", () => {
+  const isRepeating = Latch.makeUnsafe()
+  const repetition = Effect.uninterruptible(Effect.andThen(isRepeating.open, Effect.sleep("10 millis")))
+  const seconds = attemptsOf("10,20 0 * * * *", [declined, declined, repetition], function*(sim) {
+    yield* until(sim, 21)
+    yield* sim.stop("n0")
+    yield* sim.start("n0")
+    yield* isRepeating.await
+    yield* sim.inject(Fault.pause("n0", { for: "6 seconds" }))
+    yield* sim.join("n1")
+    yield* until(sim, 60)
+  })
+  assert.deepStrictEqual(seconds, [10, 20, 10, 20])
 })
