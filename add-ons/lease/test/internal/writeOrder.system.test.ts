@@ -191,6 +191,12 @@ describe("an async function", () => {
 
   const locks = {
     "by itself": () => inFunction("stock", sell),
+    "whose result starts the work only when it is awaited": () =>
+      Effect.flatMap(Effect.context<Shop>(), (context) =>
+        Lease.withLease("stock", (): PromiseLike<number> => ({
+          // oxlint-disable-next-line unicorn/no-thenable -- a query builder is such an object
+          then: (onValue, onError) => Effect.runPromiseWith(context)(sell).then(onValue, onError)
+        }))),
     "around another lock": (other: string) => inFunction("stock", Lease.withLease(other, sell)),
     "inside another lock": (other: string) => Lease.withLease(other, inFunction("stock", sell)),
     "whose outer lock protects the map": (other: string) => Lease.withLease("stock", inFunction(other, sell))
