@@ -6,8 +6,10 @@ import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
+import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
 import { logFormattedTo } from "../../../../packages/core/test/support/logs.ts"
+import { runJob } from "../../src/internal/job.ts"
 import * as Lease from "../../src/Lease.ts"
 import * as LeaseTest from "../../src/LeaseTest.ts"
 
@@ -143,3 +145,21 @@ test(
     assert.deepStrictEqual(events, ["run"])
   }
 )
+
+it.live("the rejection of an async job is never unhandled, wherever its fiber yields", () =>
+  Effect.gen(function*() {
+    const unhandled: Array<unknown> = []
+    const record = (reason: unknown) => unhandled.push(reason)
+    yield* Effect.acquireRelease(
+      Effect.sync(() => process.on("unhandledRejection", record)),
+      () => Effect.sync(() => process.off("unhandledRejection", record))
+    )
+    const input = { signal: new AbortController().signal }
+    const job = runJob(() => Promise.reject(new Error("card declined")), input, () => {}, Effect.succeed)
+    for (let operations = 3; operations < 20; operations++) {
+      const exit = yield* Effect.provideService(job, Scheduler.MaxOpsBeforeYield, operations)
+      assert.strictEqual(exit._tag, "Failure")
+      yield* Effect.yieldNow
+    }
+    assert.isEmpty(unhandled)
+  }))

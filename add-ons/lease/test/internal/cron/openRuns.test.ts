@@ -4,6 +4,7 @@ import { assert, it } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { isOvertaken } from "../../../src/internal/cron/lastRun.ts"
 import { emptyTable, type LeaseTable } from "../../../src/internal/store/leaseTable.ts"
 import { SessionLeases } from "../../../src/internal/store/sessionLeases.ts"
 import { withoutExcessRecords } from "../../../src/internal/store/tableRoom.ts"
@@ -40,6 +41,13 @@ it.each([
       yield* sim.on("n0", Effect.timeoutOption(Lease.cron("report", "10,20,30 0 * * * *", job), "5 seconds"))
     }))
   assert.deepStrictEqual(seconds, expected)
+})
+
+it("a late record does not rewind the count of a run from before a change of the schedule", () => {
+  const { time } = openRun(25)
+  const late = { version: 2, time, attempts: { step: 1, ...openRun(20), inRow: 0, pausedUntil: 0 } }
+  const stored = { version: 1, time, attempts: { step: 2, ...openRun(20, 2), inRow: 2 } }
+  assert.isTrue(isOvertaken(late, stored))
 })
 
 const plan = (table: LeaseTable): LeaseTable => {
