@@ -9,7 +9,7 @@ import * as Layer from "effect/Layer"
 import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
 import { logFormattedTo } from "../../../../packages/core/test/support/logs.ts"
-import { runJob } from "../../src/internal/job.ts"
+import { type Job, runJob } from "../../src/internal/job.ts"
 import * as Lease from "../../src/Lease.ts"
 import * as LeaseTest from "../../src/LeaseTest.ts"
 
@@ -155,7 +155,8 @@ it.live("the rejection of an async job is never unhandled, wherever its fiber yi
       () => Effect.sync(() => process.off("unhandledRejection", record))
     )
     const input = { signal: new AbortController().signal }
-    const job = runJob(() => Promise.reject(new Error("card declined")), input, () => {}, Effect.succeed)
+    const decline: Job<typeof input, never, never, never> = () => Promise.reject(new Error("card declined"))
+    const job = runJob(decline, input, () => {}, Effect.succeed)
     for (let operations = 3; operations < 20; operations++) {
       const exit = yield* Effect.provideService(job, Scheduler.MaxOpsBeforeYield, operations)
       assert.strictEqual(exit._tag, "Failure")
