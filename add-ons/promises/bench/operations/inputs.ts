@@ -10,7 +10,7 @@ export type Repeat = (count: number) => Effect.Effect<void>
 /** The operations that an interface has. */
 export type Operations = { readonly [name in Name]?: Repeat }
 
-/** For each operation, the input that is ten times as large at the scale 10. */
+/** For each operation, the input that grows with the scale. The scale 10 multiplies its size by ten. */
 export const sizes = {
   get: "value",
   "get of 10 kB with 200 objects": "nothing",

@@ -14,8 +14,15 @@ import * as Random from "effect/Random"
 import * as Lease from "../../../src/Lease.ts"
 import * as LeaseTest from "../../../src/LeaseTest.ts"
 
-const scheduling = (schedule: string, job: (run: Lease.CronRun) => Effect.Effect<unknown, string>) =>
-  Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(Lease.cron("export", schedule, job))), LeaseTest.layer())
+const scheduling = (
+  schedule: string,
+  job: (run: Lease.CronRun) => Effect.Effect<unknown, string>,
+  options?: Lease.CronOptions
+) =>
+  Layer.provideMerge(
+    Layer.effectDiscard(Effect.forkScoped(Lease.cron("export", schedule, job, options))),
+    LeaseTest.layer()
+  )
 
 it("repeats an interrupted run although the next one is due", () => {
   const done: Array<string> = []
@@ -86,6 +93,33 @@ const attemptsOf = (
   return seconds
 }
 
+/**
+ * Freezes the first holder in its first run for 32 s, after which it finishes that run. Its successor does `work` in each
+ * attempt, and stops at second 51. Returns the scheduled seconds of the attempts at both nodes.
+ */
+const attemptsAroundFreeze = (schedule: string, work: Effect.Effect<void, string>, options?: Lease.CronOptions) => {
+  const atFirst: Array<number> = []
+  const atSuccessor: Array<number> = []
+  const hasStarted = Latch.makeUnsafe()
+  let first: string | undefined
+  const layer = ({ name }: Simulation.SimulatedNode) =>
+    scheduling(schedule, (run) => {
+      first ??= name
+      const attempts = name === first ? atFirst : atSuccessor
+      attempts.push(secondOf(run))
+      return name === first ? Effect.uninterruptible(Effect.andThen(hasStarted.open, Effect.sleep("10 millis"))) : work
+    }, options)
+  Simulation.runSync({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
+    Effect.gen(function*() {
+      yield* hasStarted.await
+      yield* sim.inject(Fault.pause(first!, { for: "32 seconds" }))
+      yield* until(sim, 51)
+      yield* sim.stop(first === "n0" ? "n1" : "n0")
+      yield* until(sim, 59)
+    }))
+  return { atFirst, atSuccessor }
+}
+
 describe("failed runs", () => {
   const everyTenSeconds = "*/10 * * * * *"
 
@@ -122,26 +156,10 @@ describe("failed runs", () => {
   })
 
   it("are repeated although a frozen former holder has finished an earlier run meanwhile", () => {
-    const failed: Array<number> = []
-    const done: Array<number> = []
-    let frozen: string | undefined
-    const layer = ({ name }: Simulation.SimulatedNode) =>
-      scheduling(everyTenSeconds, (run) => {
-        frozen ??= name
-        const record = (list: Array<number>) => Effect.sync(() => list.push(secondOf(run)))
-        if (name !== frozen) return Effect.andThen(record(failed), declined)
-        return Effect.uninterruptible(Effect.delay(record(done), "200 millis"))
-      })
-    Simulation.runSync({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
-      Effect.gen(function*() {
-        yield* until(sim, 10.1)
-        yield* sim.inject(Fault.pause(frozen!, { for: "32 seconds" }))
-        yield* until(sim, 51)
-        yield* sim.stop(frozen === "n0" ? "n1" : "n0")
-        yield* until(sim, 59)
-      }))
+    const { atFirst, atSuccessor } = attemptsAroundFreeze(everyTenSeconds, declined)
+    assert.deepStrictEqual(atSuccessor, [10, 20, 30, 40, 50])
     // The first run repeats too, because its end has come too late to be recorded.
-    assert.deepStrictEqual({ failed, done }, { failed: [10, 20, 30, 40, 50], done: [10, 10, 20, 30, 40, 50] })
+    assert.deepStrictEqual(atFirst, [10, 10, 20, 30, 40, 50])
   })
 
   it("do not hide that a later run crashes its process", () => {
@@ -240,26 +258,8 @@ describe("failed runs", () => {
 })
 
 it("repeats a last attempt that a stop interrupts, although a frozen former holder has finished an earlier run", () => {
-  const done: Array<number> = []
-  let frozen: string | undefined
-  const layer = ({ name }: Simulation.SimulatedNode) => {
-    const job = (run: Lease.CronRun) => {
-      frozen ??= name
-      const work = Effect.delay(Effect.sync(() => done.push(secondOf(run))), "200 millis")
-      return name === frozen ? Effect.uninterruptible(work) : Effect.never
-    }
-    const cron = Lease.cron("export", "*/20 * * * * *", job, { maxAttempts: 1 })
-    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(cron)), LeaseTest.layer())
-  }
-  Simulation.runSync({ nodes: 2, layer, minimumLogLevel: "None" }, (sim) =>
-    Effect.gen(function*() {
-      yield* until(sim, 20.1)
-      yield* sim.inject(Fault.pause(frozen!, { for: "22 seconds" }))
-      yield* until(sim, 50)
-      yield* sim.stop(frozen === "n0" ? "n1" : "n0")
-      yield* until(sim, 59)
-    }))
-  assert.deepStrictEqual(done, [20, 40])
+  const attempts = attemptsAroundFreeze("10,40 0 * * * *", Effect.never, { maxAttempts: 1 })
+  assert.deepStrictEqual(attempts, { atFirst: [10, 40], atSuccessor: [40] })
 })
 
 it("records the late end of a repeated run if that changes none of the later runs", () => {
