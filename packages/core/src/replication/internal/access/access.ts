@@ -1,5 +1,4 @@
 /** Answers the requests of `requests.ts` for one open collection. Each map and each CRDT registers its `Access`. */
-import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Schema from "effect/Schema"
@@ -33,33 +32,6 @@ export type Handle = (
   request: Exclude<Request, { readonly _tag: "AwaitStable" }>,
   send: Send
 ) => Effect.Effect<Handled, Refused>
-
-/**
- * The values of a map whose schema stores bytes in a format of its own. With it, the command `effect-gossip` shows and takes
- * the values themselves.
- *
- * @category replication
- * @since 0.1.0
- */
-export interface InnerFormat {
-  /** Throws if the bytes are malformed. */
-  readonly decode: (bytes: Uint8Array) => unknown
-  /** Throws if the format cannot hold the value. */
-  readonly encode: (value: unknown) => Uint8Array
-  /** Returns the reason if the application's own schema rejects the bytes. */
-  readonly findProblem: (bytes: Uint8Array) => Effect.Effect<string | undefined>
-}
-
-/**
- * Provide it to the layer of a map whose values are `Schema.Uint8Array`.
- *
- * @category replication
- * @since 0.1.0
- */
-export const InnerFormat: Context.Reference<InnerFormat | undefined> = Context.Reference<InnerFormat | undefined>(
-  "@effect-gossip/core/replication/internal/access/access/InnerFormat",
-  { defaultValue: () => undefined }
-)
 
 /** Answers the request `List` for one collection. */
 export const describe = (

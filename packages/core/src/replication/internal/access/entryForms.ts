@@ -6,7 +6,7 @@ import * as Result from "effect/Result"
 import { toBinaryString } from "../../../internal/encoding/bytes.ts"
 import * as Cbor from "../../../internal/encoding/cbor.ts"
 import { attempt, type Binary } from "../../../internal/encoding/valueCodec.ts"
-import type { InnerFormat } from "./access.ts"
+import type { InnerFormat } from "../map/innerFormat.ts"
 import { bytesOf, fromJson, toJson } from "./taggedJson.ts"
 
 export type Bytes = Result.Result<Uint8Array, string>
