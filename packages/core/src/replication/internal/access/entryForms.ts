@@ -7,7 +7,7 @@ import { toBinaryString } from "../../../internal/encoding/bytes.ts"
 import * as Cbor from "../../../internal/encoding/cbor.ts"
 import { attempt, type Binary } from "../../../internal/encoding/valueCodec.ts"
 import type { InnerFormat } from "../map/innerFormat.ts"
-import { bytesOf, fromJson, toJson } from "./taggedJson.ts"
+import { bytesOf, findLoss, fromJson, isInexactTime, toJson } from "./taggedJson.ts"
 
 export type Bytes = Result.Result<Uint8Array, string>
 
@@ -22,12 +22,23 @@ const asStored = (stored: Uint8Array): object => ({ $stored: Base64.encode(store
 const isStored = (json: unknown): json is { readonly $stored: unknown } =>
   Predicate.hasProperty(json, "$stored") && Object.keys(json).length === 1
 
+/** Returns the strings of a value, with the names of its fields. */
+const stringsIn = (value: unknown): ReadonlyArray<string> => {
+  if (typeof value === "string") return [value]
+  if (Array.isArray(value)) return value.flatMap(stringsIn)
+  return Predicate.isObject(value) && !Predicate.isUint8Array(value) ? Object.entries(value).flatMap(stringsIn) : []
+}
+
 export const makeForm = (inner: InnerFormat | undefined): Form => {
   const read = (json: unknown): Bytes =>
     attempt(() => {
       if (isStored(json)) return Result.succeed(bytesOf(json.$stored))
       const value = fromJson(json)
-      return Result.succeed(Cbor.encode(inner === undefined ? value : inner.encode(value)))
+      if (inner !== undefined) return Result.succeed(Cbor.encode(inner.encode(value)))
+      const bytes = Cbor.encode(value)
+      return stringsIn(value).some((text) => /\p{Surrogate}/u.test(text))
+        ? Result.fail("a string has half of a surrogate pair, which UTF-8 cannot hold. Write whole characters")
+        : Result.succeed(bytes)
     })
   const write = (stored: Uint8Array): unknown => {
     const value = Cbor.decode(stored)
@@ -42,22 +53,49 @@ export const makeForm = (inner: InnerFormat | undefined): Form => {
   }
 }
 
+/** Finds a string that the schema would read as another time. For `Schema.DateFromString`, `2030-02-31` is 3 March. */
+export const findChangedTime = <A>(codec: Binary<A>, bytes: Uint8Array): string | undefined => {
+  const stringsOf = (stored: Uint8Array): ReadonlyArray<string> =>
+    Result.getOrElse(Result.try(() => stringsIn(Cbor.decode(stored))), () => [])
+  const given = stringsOf(bytes).filter(isInexactTime)
+  if (given.length === 0) return undefined
+  const stored = Result.flatMap(codec.decode(bytes), codec.encode)
+  const kept = Result.isSuccess(stored) ? stringsOf(stored.success) : given
+  const changed = given.find((time) => !kept.includes(time))
+  return changed &&
+    `the schema would change ${changed.slice(0, 40)}. Write a time that exists, with at most milliseconds`
+}
+
 /** Passes bytes through a schema, which gives the bytes that the application would store. */
 export const normalize = <A>(codec: Binary<A>, bytes: Uint8Array): Bytes =>
-  Result.flatMap(codec.decode(bytes), codec.encode)
-
-/** Returns what typed text can mean, in this order: its JSON, and the text itself. */
-export const readingsOf = (text: string): ReadonlyArray<unknown> =>
-  Result.match(Result.try((): unknown => JSON.parse(text)), {
-    onSuccess: (json) => [json, text],
-    onFailure: () => [text]
+  Result.flatMap(Result.flatMap(codec.decode(bytes), codec.encode), (stored) => {
+    const problem = findChangedTime(codec, bytes)
+    return problem === undefined ? Result.succeed(stored) : Result.fail(problem)
   })
 
-/** Returns the first reading that `accept` takes, or else the problem of the first reading. */
+/** One meaning of typed text. `loss` says why `json` is not exactly what was typed. */
+export interface Reading {
+  readonly json: unknown
+  readonly loss?: string | undefined
+}
+
+/** Returns what typed text can mean, in this order: its JSON, and the text itself. */
+export const readingsOf = (text: string): ReadonlyArray<Reading> =>
+  Result.match(Result.try((): Reading => ({ json: JSON.parse(text), loss: findLoss(text) })), {
+    onSuccess: (reading) => [reading, { json: text }],
+    onFailure: () => [{ json: text }]
+  })
+
+/**
+ * Returns the first reading that `accept` takes, or else the problem of the first reading. It fails if that reading has a
+ * loss, so that a long number does not become a string where the schema takes both.
+ */
 export const firstAccepted = Effect.fnUntraced(function*(
-  readings: ReadonlyArray<unknown>,
+  readings: ReadonlyArray<Reading>,
   accept: (json: unknown) => Effect.Effect<Bytes>
-) {
-  const results = yield* Effect.forEach(readings, accept)
-  return results.find(Result.isSuccess) ?? results[0]!
+): Effect.fn.Return<Bytes> {
+  const results = yield* Effect.forEach(readings, ({ json }) => accept(json))
+  const index = Math.max(results.findIndex(Result.isSuccess), 0)
+  const { loss } = readings[index]!
+  return loss === undefined ? results[index]! : Result.fail(loss)
 })

@@ -43,16 +43,59 @@ export const toJson = (value: unknown): unknown => {
   return tagOf(value) === undefined ? fields : { $object: fields }
 }
 
+// oxlint-disable-next-line no-restricted-globals -- a `Date` is only data here
+export const dateOf = (time: number | string): Date => new Date(time)
+
+/** Whether text begins like an ISO time that a `Date` would change: a day that its month lacks, or a part of a millisecond. */
+export const isInexactTime = (text: string): boolean => {
+  const [, date, day, fraction = ""] = /^((?:\d{4}|[+-]\d{6})-\d\d-(\d\d))(?:[T ][\d:]+\.(\d+))?/.exec(text) ?? []
+  return date !== undefined && (dateOf(date).getUTCDate() !== Number(day) || /[1-9]/.test(fraction.slice(3)))
+}
+
 /** Reads an ISO time that names its zone. Without a zone, the result would depend on the machine. */
 export const parseTime = (text: unknown): number | undefined => {
-  const isIso = typeof text === "string" && /^[+-]?\d{4,6}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/.test(text)
-  // oxlint-disable-next-line no-restricted-globals -- a `Date` is only data here
-  const time = isIso ? Date.parse(text) : NaN
+  const isIso = typeof text === "string" && /^(\d{4}|[+-]\d{6})-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/.test(text)
+  const time = isIso && !isInexactTime(text) ? dateOf(text).getTime() : NaN
   return Number.isNaN(time) ? undefined : time
 }
 
-// oxlint-disable-next-line no-restricted-globals -- a `Date` is only data here
-export const dateOf = (time: number): Date => new Date(time)
+/** What `parseTime` accepts, for a message. */
+export const expectedTime = "a time that exists, with its zone and at most milliseconds, such as 2026-01-15T09:30:00Z"
+
+/** A stored value has at most 512 levels, and a tag turns one level into at most three. */
+const maxLevels = 2000
+
+/** The strings, numbers and brackets of valid JSON. */
+const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|\d[\d.eE+-]*|[[\]{}]/g
+
+/** Returns the significant digits of a number. They are the same for `1.50`, `15e-1` and `0.015e2`. */
+const digitsOf = (number: string): string => /[1-9](\d*[1-9])?/.exec(number.replace(/\.|e.*/gi, ""))?.[0] ?? ""
+
+/** Returns why valid JSON cannot be stored as it is written. A number passes if an export would print the same value. */
+export const findLoss = (json: string): string | undefined => {
+  let level = 0
+  for (const token of json.match(tokens) ?? []) {
+    if (token === "[" || token === "{") level++
+    else if (token === "]" || token === "}") level--
+    else if (!token.startsWith(`"`) && digitsOf(token) !== digitsOf(String(Number(token)))) {
+      return `the number ${token.slice(0, 40)} cannot be stored exactly, and would become ${Number(token)}. `
+        + `Round it, or write a string in double quotes, or {"$bigint":"…"}, if the schema takes that`
+    }
+    if (level > maxLevels) {
+      return `the JSON is nested too deeply, with over ${maxLevels} levels. Use a flatter structure`
+    }
+  }
+  return undefined
+}
+
+/** Like `JSON.parse`, but it fails for a line that cannot be stored as it is written. It leaves the tags as they are. */
+export const parseJson = (text: string): Result.Result<unknown, string> =>
+  Result.try({
+    try: () => ({ json: JSON.parse(text), loss: findLoss(text) }),
+    catch: () => "the line is not valid JSON"
+  }).pipe(
+    Result.flatMap(({ json, loss }) => loss === undefined ? Result.succeed(json) : Result.fail(loss))
+  )
 
 const invalid = (tag: string, expected: string): never => {
   throw new TypeError(`the tag ${tag} needs ${expected}`)
@@ -72,7 +115,7 @@ const readTag = (tag: string, content: unknown): unknown => {
     case "$number":
       return /^(NaN|-?Infinity|-0)$/.test(String(content)) ? Number(content) : invalid(tag, "NaN, Infinity or -0")
     case "$date":
-      return dateOf(parseTime(content) ?? invalid(tag, "a time with its zone, such as 2026-01-15T09:30:00Z"))
+      return dateOf(parseTime(content) ?? invalid(tag, expectedTime))
     case "$bytes":
       return bytesOf(content)
     case "$map":

@@ -1,0 +1,83 @@
+import { assert, describe, expect, it } from "@effect/vitest"
+import { Effect, Random, Result, Schema } from "effect"
+import { binary } from "../../../../src/internal/encoding/valueCodec.ts"
+import {
+  firstAccepted,
+  makeForm,
+  normalize,
+  readingsOf
+} from "../../../../src/replication/internal/access/entryForms.ts"
+import { dateOf, parseJson, parseTime } from "../../../../src/replication/internal/access/taggedJson.ts"
+
+const form = makeForm(undefined)
+
+/** Returns the JSON that typed text is stored as, or its problem. */
+const store = <A>(schema: Schema.Codec<A, unknown>, text: string): Result.Result<unknown, string> => {
+  const accept = (json: unknown) =>
+    Effect.succeed(Result.flatMap(form.fromJson(json), (bytes) => normalize(binary(schema), bytes)))
+  return Result.map(Effect.runSync(firstAccepted(readingsOf(text), accept)), form.toJson)
+}
+
+const problemOf = (result: Result.Result<unknown, string>): string =>
+  Result.isFailure(result) ? result.failure : "accepted"
+
+describe("a number", () => {
+  it.each(["1234567890123456789", "-9007199254740993", "1e400", "1E-400", "4e-324", "0.1234567890123456789"])(
+    "%s is refused, because it would change",
+    (text) => {
+      expect(problemOf(parseJson(`{"a\\\\":["\\"",${text}]}`))).toContain("cannot be stored exactly")
+      expect(problemOf(store(Schema.Finite, text))).toContain("cannot be stored exactly")
+      expect(problemOf(store(Schema.Unknown, text))).toContain("cannot be stored exactly")
+      assert.deepStrictEqual(store(Schema.String, text), Result.succeed(text))
+    }
+  )
+
+  it.each(["0.1", "1.50", "1e3", "1E+21", "-0", "0.0e9", "9007199254740992", "1000000000000000000000", `"\\"1e400"`])(
+    "%s passes",
+    (text) => assert.deepStrictEqual(parseJson(text), Result.succeed(JSON.parse(text)))
+  )
+
+  it.effect("passes if an export prints it", () =>
+    Effect.gen(function*() {
+      const bytes = yield* Effect.replicateEffect(Random.nextIntBetween(0, 255), 16_000)
+      const numbers = [...new Float64Array(Uint8Array.from(bytes).buffer), 2 ** 63, Number.MAX_VALUE, Number.MIN_VALUE]
+      assert.strictEqual(problemOf(parseJson(JSON.stringify(numbers))), "accepted")
+    }).pipe(Random.withSeed(1)))
+})
+
+describe("a time", () => {
+  it.each([
+    "2030-02-31",
+    "2100-02-29T00:00Z",
+    "2030-04-31T01:00+02:00",
+    "2030-01-01T24:30Z",
+    "2030-01-01T00:00:00.0001Z"
+  ])(
+    "%s is refused, unless it stays a string",
+    (text) => {
+      assert.isUndefined(parseTime(text))
+      expect(problemOf(store(Schema.Date, `{"$date":"${text}"}`))).toContain("a time that exists")
+      assert.isTrue(Result.isFailure(store(Schema.DateTimeUtcFromString, text)))
+      assert.isTrue(Result.isFailure(store(Schema.Array(Schema.DateTimeUtc), `["${text}"]`)))
+      assert.deepStrictEqual(store(Schema.String, text), Result.succeed(text))
+    }
+  )
+
+  it.each(["2028-02-29", "2030-03-01T00:30+02:00", "2030-01-01T00:00:00.120000Z", "-000001-12-31T00:00:00.000Z"])(
+    "%s passes",
+    (text) => {
+      assert.strictEqual(parseTime(text), dateOf(text).getTime())
+      assert.deepStrictEqual(store(Schema.DateFromString, text), Result.succeed(dateOf(text).toISOString()))
+    }
+  )
+
+  it("is not moved to the next month by a schema", () => {
+    const schema = Schema.Struct({ note: Schema.String, until: Schema.DateFromString })
+    const text = `{"note":"2030-02-30","until":"2030-02-31"}`
+    expect(problemOf(store(schema, text))).toContain("would change 2030-02-31")
+  })
+})
+
+it("refuses a string that UTF-8 cannot hold", () => {
+  assert.isTrue(Result.isFailure(store(Schema.Array(Schema.String), `["\\ud800"]`)))
+})
