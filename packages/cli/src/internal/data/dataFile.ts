@@ -3,7 +3,7 @@
  * version of its format, and a last line with the number of its entries. Backups are stored data: each later release must
  * read each version.
  */
-import { DataRequests } from "@effect-gossip/core/internal"
+import { DataRequests, parseJson } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import * as Result from "effect/Result"
@@ -14,7 +14,9 @@ import * as Os from "node:os"
 import * as Path from "node:path"
 import { pipeline } from "node:stream/promises"
 import type { Failure } from "../failure.ts"
-import { forEachLines, problem } from "./lines.ts"
+import { forEachLines, problem, wrongFile } from "./lines.ts"
+
+export { sampleLine } from "./lines.ts"
 
 export const backupVersion = 1
 
@@ -66,7 +68,22 @@ const readLine = (json: unknown): Item["line"] => {
   return Result.mapError(line, ({ message }) => message.replaceAll(/\s+/g, " "))
 }
 
-/** Passes the entries of a file to `onItems`, chunk by chunk. Fails if an export is empty, or if a backup is incomplete or has a newer format. */
+const incomplete = (cause: string): Failure =>
+  wrongFile(`The backup is incomplete: ${cause}.`, "Use a complete copy of the file.")
+
+/** Recognizes a file of another format by its first line, so that it gets one message, and not one for each line. */
+const findOtherFormat = (first: string): Failure | undefined => {
+  if (first.includes("\0")) {
+    return wrongFile("The file is binary, or UTF-16 without a byte order mark.", "Unpack it, or save it as UTF-8.")
+  }
+  if (/^\[\s*(\{|\]|$)/.test(first)) return wrongFile("The file is a JSON array.", "Convert it with jq -c '.[]'.")
+  if (first === "{") return wrongFile("The file spreads its JSON over several lines.", "Convert it with jq -c '.'.")
+  // Nested arrays are left to `parseJson`, which names too many levels.
+  if (/^(\{|\[\[)/.test(first)) return undefined
+  return wrongFile("The file is not JSON Lines: its first line is no JSON object.", "Convert it, or remove that line.")
+}
+
+/** Passes the entries of a file to `onItems`, chunk by chunk. Fails if the file is no export and no complete backup that this release knows. */
 export const forEachItems = Effect.fnUntraced(function*<R>(
   path: string,
   onItems: (items: ReadonlyArray<Item>, isBackup: boolean) => Effect.Effect<void, Failure, R>
@@ -82,21 +99,28 @@ export const forEachItems = Effect.fnUntraced(function*<R>(
 
   const onLines = Effect.fnUntraced(function*(lines: ReadonlyArray<string>) {
     const items: Array<Item> = []
-    for (const text of lines) {
+    for (const text of lines.map((line) => line.trim())) {
       number++
-      if (text.trim() === "") continue
-      if (expectedCount !== undefined) return yield* problem(`Line ${number} follows the end of the backup.`)
-      const json = Result.try({
-        try: (): unknown => JSON.parse(text.trim()),
-        catch: () => "the line is not valid JSON"
-      })
+      if (text === "") continue
+      const isFirst = count === 0 && !isBackup
+      const otherFormat = isFirst ? findOtherFormat(text) : undefined
+      if (otherFormat !== undefined) return yield* otherFormat
+      const json = parseJson(text)
       const value = Result.getOrUndefined(json)
-      if (count === 0 && !isBackup && Predicate.hasProperty(value, "backup")) {
+      const isHeader = Predicate.hasProperty(value, "backup")
+      if (isHeader && !isFirst) {
+        return yield* wrongFile(`Another backup begins at line ${number}.`, "Import each file by itself.")
+      }
+      if (expectedCount !== undefined) {
+        return yield* wrongFile(`Line ${number} follows the end of the backup.`, "Use an unchanged copy of the file.")
+      }
+      if (isHeader) {
         if (value.backup !== backupVersion) {
           return yield* problem(`The backup has a format that this release does not know.`, "Upgrade effect-gossip.")
         }
         isBackup = true
-      } else if (isBackup && isFooter(value)) {
+      } else if (isFooter(value) && (isBackup || Object.keys(value).length === 1)) {
+        if (!isBackup) return yield* incomplete("it lacks its first line")
         expectedCount = value.count
       } else {
         count++
@@ -109,7 +133,9 @@ export const forEachItems = Effect.fnUntraced(function*<R>(
   yield* forEachLines(stream, { isFile: true, onError: (error) => cannotRead(path, error) }, onLines)
   if (isBackup && expectedCount !== count) {
     const cause = expectedCount === undefined ? "it lacks its last line" : `it has ${count} of ${expectedCount} entries`
-    return yield* problem(`The backup is incomplete: ${cause}.`, "Use a complete copy of the file.")
+    return yield* incomplete(cause)
   }
-  if (!isBackup && count === 0) return yield* problem("The file has no entries.", "Check the command that has made it.")
+  if (!isBackup && count === 0) {
+    return yield* wrongFile("The file has no entries.", "Check the command that has made it.")
+  }
 }, Effect.scoped)

@@ -17,6 +17,16 @@ const decoderFor = ([first, second]: Uint8Array): TextDecoder => {
 export const problem = (error: string, remedy?: string): Failure =>
   new Failure(remedy === undefined ? { reason: "Problem", error } : { reason: "Problem", error, remedy })
 
+/** One good line of a file. */
+export const sampleLine: string =
+  `{"map":"shop/Bans","key":"eve","value":{"since":{"$date":"2026-01-15T09:30:00Z"}},"expiresAt":"2030-01-15T09:30:00Z"}`
+
+export const wrongFile = (error: string, remedy: string): Failure =>
+  problem(error, `${remedy} Each line must be one entry, such as ${sampleLine}`)
+
+/** The first bytes of gzip, zip, zstd, xz and bzip2, in hex. */
+const compressed = /^(1f8b|504b0304|28b52ffd|fd377a58|425a68)/
+
 /**
  * Passes the lines of each chunk to `onLines`, and reads on when that has ended.
  *
@@ -35,15 +45,18 @@ export const forEachLines = Effect.fnUntraced(function*<R>(
   while (true) {
     const next = yield* Effect.tryPromise({ try: () => iterator.next(), catch: (error) => onError(error as Error) })
     const chunk: Uint8Array = next.done ? new Uint8Array() : next.value
+    if (decoder === undefined && compressed.test(Buffer.from(chunk.subarray(0, 4)).toString("hex"))) {
+      return yield* wrongFile("The file is compressed.", "Unpack it first, for example with gunzip or unzip.")
+    }
     decoder ??= decoderFor(chunk)
     const text = yield* Effect.try({
       try: () => decoder!.decode(chunk, { stream: !next.done }),
-      catch: () => problem(`The text after line ${count} is not UTF-8.`, "Save the file as UTF-8.")
+      catch: () => wrongFile(`The text after line ${count} is not UTF-8.`, "Save the file as UTF-8.")
     })
     const lines = text.split("\n")
     lines[0] = rest + lines[0]
     if (lines[0].length > maxLineLength) {
-      return yield* problem(`Line ${count + 1} is longer than 32 MiB.`, "The file must have one entry on each line.")
+      return yield* wrongFile(`Line ${count + 1} is longer than 32 MiB.`, "Convert a JSON array with jq -c '.[]'.")
     }
     rest = next.done && isFile ? "" : lines.pop()!
     count += lines.length
