@@ -9,8 +9,8 @@ import * as Context from "effect/Context"
 import { constVoid } from "effect/Function"
 
 /**
- * `Lease.cron` calls this function once, when the store has a record of the job. It also calls the function if the
- * store fails, because the caller would otherwise wait for the whole outage.
+ * `Lease.cron` calls this function when the store has a record of the job. It also calls the function if the store
+ * fails, or if the job waits for the node's maps, because the caller would otherwise wait as long. It can call it twice.
  */
 export const OnJobAccepted: Context.Reference<() => void> = Context.Reference<() => void>(
   "@effect-gossip/lease/internal/onJobAccepted/OnJobAccepted",
