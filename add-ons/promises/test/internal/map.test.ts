@@ -1,4 +1,4 @@
-import type { MapChange } from "@effect-gossip/promises"
+import type { GossipNode, MapChange, SharedMap } from "@effect-gossip/promises"
 import { describe, expect, it } from "vitest"
 import { z } from "zod"
 import { threeNodes } from "../support.ts"
@@ -220,6 +220,44 @@ describe("a map", () => {
     await expect(flags.getEntry("odd")).rejects.toMatchObject({ code: "UnreadableEntry" })
     await expect(flags.entriesWithPrefix("o")).rejects.toMatchObject({ code: "UnreadableEntry" })
     expect(changes).toMatchObject([{ kind: "Unreadable", key: "odd" }])
+  })
+
+  const unreadableDataAt = (node: GossipNode) =>
+    node.metrics().split("\n")
+      .filter((line) => /^gossip_problems.*UnreadableData.* 1$/.test(line) && line.includes(`node="${node.name}"`))
+      .map((line) => /severity="(\w+)"/.exec(line)![1])
+
+  it.each([
+    { kind: "synchronous", schema: z.boolean() },
+    { kind: "asynchronous", schema: z.unknown().refine(async (value) => typeof value === "boolean") }
+  ])("reports without a read that the schema rejects all values: $kind", async ({ schema }) => {
+    const { a, b, c, cluster } = await threeNodes({ maps })
+    b.map("flags", { schema })
+    await a.map("flags").set("odd", "yes")
+    await cluster.advance(2000)
+    c.map("flags", { schema })
+    await cluster.advance(2000)
+    expect([a, b, c].map(unreadableDataAt)).toEqual([[], ["Error"], ["Error"]])
+
+    await a.map("flags").set("odd", true)
+    await cluster.advance(2000)
+    expect([a, b, c].map(unreadableDataAt)).toEqual([[], [], []])
+  })
+
+  it.each(Object.entries<(flags: SharedMap<boolean, boolean>) => unknown>({
+    get: (flags) => flags.get("odd").catch(() => {}),
+    entries: (flags) => flags.entries().catch(() => {}),
+    subscribe: (flags) => flags.subscribe(() => {})
+  }))("reports and logs a single unreadable value that `%s` has met", async (_, read) => {
+    const { a, cluster, lines } = await threeNodes({ maps })
+    const flags = a.map("flags", { schema: z.boolean() })
+    await flags.set("fine", true)
+    await a.map("flags").set("odd", "yes")
+    await read(flags)
+    await cluster.advance(2000)
+
+    expect(unreadableDataAt(a)).toEqual(["Warning"])
+    expect(lines.filter(({ message }) => /promises\/maps\/flags.*"odd"/.test(message))).toHaveLength(1)
   })
 
   it("does not change when the application changes binary data that it has written or read", async () => {
