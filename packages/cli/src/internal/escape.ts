@@ -23,6 +23,9 @@ const controlling = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu
  */
 export const controls = (value: string): string => value.replace(controlling, codeOf)
 
+/** Escapes each character above ASCII. This does not change the parsed value of JSON. */
+export const toAscii = (value: string): string => value.replace(/[\u0080-\uffff]+/g, codeOf)
+
 /** Escapes and shortens all strings of a JSON value. */
 export const deep = <A>(value: A): A => {
   if (typeof value === "string") return text(value.length > maxLength ? `${value.slice(0, maxLength)}…` : value) as A

@@ -17,6 +17,7 @@ import { localNodes, type Source, type Target } from "./targets.ts"
 /** The status document of a target, with the times of the request and the answer. */
 export interface Answer extends Overview.Report {
   readonly target: Target
+  readonly usedDataRoute: boolean
 }
 
 /** Maximum number of requests that run at the same time. */
@@ -51,8 +52,8 @@ export const askAll = Effect.fnUntraced(function*({ prefersDataRoute, targets, t
   const request = { path: "/status", prefersDataRoute, answer: Status.Document, timeout }
   const ask = Effect.fnUntraced(function*(target: Target) {
     const askedAt = yield* Clock.currentTimeMillis
-    const body = yield* fetchBody(target, request)
-    return { body, askedAt, receivedAt: yield* Clock.currentTimeMillis }
+    const response = yield* fetchBody(target, request)
+    return { ...response, askedAt, receivedAt: yield* Clock.currentTimeMillis }
   })
   const received = yield* Effect.forEach(
     yield* targets,
@@ -64,8 +65,8 @@ export const askAll = Effect.fnUntraced(function*({ prefersDataRoute, targets, t
   const failures: Array<FailedTarget> = []
   for (const { response, target } of received) {
     const result = yield* Effect.fromResult(response).pipe(
-      Effect.flatMap(({ body, ...times }) =>
-        Effect.map(decodeBody(target, request, body), (document): Answer => ({ target, ...times, document }))
+      Effect.flatMap(({ body, ...rest }) =>
+        Effect.map(decodeBody(target, request, body), (document): Answer => ({ target, ...rest, document }))
       ),
       Effect.result
     )
@@ -154,7 +155,11 @@ const askThroughRelay = (
  */
 export const gather = Effect.fnUntraced(function*(source: Source) {
   const { answers, unresponsiveTargets } = yield* askAll(source)
-  const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)
+  const reports: Array<Overview.Report> = answers.map(({ askedAt, document, receivedAt }) => ({
+    askedAt,
+    receivedAt,
+    document
+  }))
   const unresponsiveMembers: Array<Overview.Unresponsive> = []
   const askedNames = new Set([
     ...reports.map(({ document }) => document.name),

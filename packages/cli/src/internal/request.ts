@@ -1,5 +1,5 @@
 /**
- * Sends one request to the routes of `GossipHttp` at a target (see `targets.ts`).
+ * Sends one HTTP request to a target (see `targets.ts`).
  *
  * The module uses Node's HTTP client instead of Effect's `HttpClient`, because a request must go to a Unix socket, or
  * to one chosen address of a DNS name.
@@ -7,12 +7,15 @@
 import * as Effect from "effect/Effect"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
+import type { Scope } from "effect/Scope"
 import type * as Http from "node:http"
 import { isIP } from "node:net"
 import { Failure } from "./failure.ts"
 import type { Target } from "./targets.ts"
 
 const maxExplanationLength = 400
+
+const mebibyte = 1024 * 1024
 
 const statusCodes = {
   ok: 200,
@@ -62,45 +65,64 @@ const optionsOf = (target: Exclude<Target, { readonly _tag: "Unresolved" }>, pat
   }
 }
 
-const exchangeOnce = (target: Target, { maxMebibytes = 4, method, path }: Request<unknown>) =>
-  Effect.callback<{ readonly status: number; readonly body: string }, RequestError>((resume, signal) => {
-    const fail = (problem: string) => resume(Effect.fail(new RequestError({ target: target.name, problem })))
-    if (target._tag === "Unresolved") return fail("its name has no address")
-    const onError = ({ code, message }: NodeJS.ErrnoException) =>
-      fail(code === "ECONNREFUSED" ? "nothing listens there" : `the request has failed: ${message}`)
-    const onResponse = (response: Http.IncomingMessage) => {
-      const chunks: Array<Buffer> = []
-      let size = 0
-      response.on("error", onError).on("data", (chunk: Buffer) => {
-        size += chunk.length
-        if (size <= maxMebibytes * 1024 * 1024) {
-          chunks.push(chunk)
-          return
-        }
-        fail(`its answer is larger than ${maxMebibytes} MiB`)
-        response.destroy()
-      })
-      response.on(
-        "end",
-        () => resume(Effect.succeed({ status: response.statusCode!, body: `${Buffer.concat(chunks)}` }))
-      )
-    }
-    const isTls = target._tag === "Remote" && target.url.protocol === "https:"
-    const client = isTls ? process.getBuiltinModule("node:https") : process.getBuiltinModule("node:http")
-    try {
-      client.request({ ...optionsOf(target, path), method, signal, agent: false }, onResponse).on("error", onError)
-        .end()
-    } catch (error) {
-      onError(error as Error)
-    }
+const toRequestError = (target: Target, { code, message }: NodeJS.ErrnoException): RequestError =>
+  new RequestError({
+    target: target.name,
+    problem: code === "ECONNREFUSED" ? "nothing listens there" : `the request has failed: ${message}`
   })
+
+/** Sends a request, and returns the response as soon as its headers have arrived. The scope closes the connection. */
+export const open = (
+  target: Target,
+  { body, method, path }: Pick<Request<unknown>, "method" | "path"> & { readonly body?: string }
+): Effect.Effect<Http.IncomingMessage, RequestError, Scope> =>
+  Effect.acquireRelease(
+    Effect.callback<Http.IncomingMessage, RequestError>((resume, signal) => {
+      if (target._tag === "Unresolved") {
+        return resume(Effect.fail(new RequestError({ target: target.name, problem: "its name has no address" })))
+      }
+      const onError = (error: Error): void => resume(Effect.fail(toRequestError(target, error)))
+      const isTls = target._tag === "Remote" && target.url.protocol === "https:"
+      const client = isTls ? process.getBuiltinModule("node:https") : process.getBuiltinModule("node:http")
+      try {
+        const outgoing = client.request({ ...optionsOf(target, path), method, signal, agent: false })
+        // The command closes the connection, and not the node. Node.js ends a large request with an empty write, which
+        // fails with EPIPE if the node has already answered and closed. The answer would then be lost.
+        if (body !== undefined) outgoing.setHeader("connection", "keep-alive")
+        outgoing.on("response", (response) => resume(Effect.succeed(response))).on("error", onError).end(body)
+      } catch (error) {
+        onError(error as Error)
+      }
+    }),
+    (response) => Effect.sync(() => response.destroy()),
+    { interruptible: true }
+  )
+
+const exchangeOnce = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
+  const { maxMebibytes = 4 } = request
+  const response = yield* open(target, request)
+  const chunks: Array<Buffer> = []
+  let size = 0
+  const read = async (): Promise<void> => {
+    for await (const chunk of response) {
+      size += chunk.length
+      if (size > maxMebibytes * mebibyte) return
+      chunks.push(chunk)
+    }
+  }
+  yield* Effect.tryPromise({ try: read, catch: (error) => toRequestError(target, error as Error) })
+  if (size > maxMebibytes * mebibyte) {
+    return yield* new RequestError({ target: target.name, problem: `its answer is larger than ${maxMebibytes} MiB` })
+  }
+  return { status: response.statusCode!, body: `${Buffer.concat(chunks)}` }
+}, Effect.scoped)
 
 const exchange = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
   if (request.prefersDataRoute) {
     const response = yield* exchangeOnce(target, { ...request, path: `/data${request.path}` })
-    if (response.status !== statusCodes.notFound) return response
+    if (response.status !== statusCodes.notFound) return { ...response, usedDataRoute: true }
   }
-  return yield* exchangeOnce(target, request)
+  return { ...yield* exchangeOnce(target, request), usedDataRoute: false }
 })
 
 /**
@@ -108,11 +130,11 @@ const exchange = Effect.fnUntraced(function*(target: Target, request: Request<un
  */
 export const fetchBody = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
   const problem = `it has not answered within ${request.timeout / 1000} s`
-  const { body, status } = yield* Effect.timeoutOrElse(exchange(target, request), {
+  const { body, status, usedDataRoute } = yield* Effect.timeoutOrElse(exchange(target, request), {
     duration: request.timeout,
     orElse: () => Effect.fail(new RequestError({ target: target.name, problem, isTimeout: true }))
   })
-  if (status < statusCodes.firstRedirect) return body
+  if (status < statusCodes.firstRedirect) return { body, usedDataRoute }
   const explanation = body.slice(0, maxExplanationLength).trim()
   return yield* new RequestError({
     target: target.name,
@@ -132,7 +154,7 @@ export const decodeBody = <A>(target: Target, { answer }: Request<A>, body: stri
   )
 
 export const send = <A>(target: Target, request: Request<A>): Effect.Effect<A, RequestError> =>
-  Effect.flatMap(fetchBody(target, request), (body) => decodeBody(target, request, body))
+  Effect.flatMap(fetchBody(target, request), ({ body }) => decodeBody(target, request, body))
 
 const remedyOf = ({ body, isTimeout, status }: RequestError): string => {
   if (status === statusCodes.unauthorized) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."

@@ -3,13 +3,16 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import type { Scope } from "effect/Scope"
 import { randomUUID } from "node:crypto"
 import { existsSync, promises as Fs } from "node:fs"
+import { dirname } from "node:path"
+import { findDead, findDetached, findServingCluster } from "../data/backupSources.ts"
 import { backupVersion, type Footer, type Header } from "../data/dataFile.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
-import { entries, printLines, showProgress } from "../data/terminal.ts"
+import { entries, printLines, showProgress, toFileText } from "../data/terminal.ts"
 import type { Failure } from "../failure.ts"
 import { listNames } from "../layout.ts"
 import * as Output from "../output.ts"
@@ -20,6 +23,15 @@ interface Sink {
 }
 
 const standardOutput: Sink = { write: printLines, complete: Effect.void }
+
+/** The errors of a system that cannot sync a folder, such as Windows, or of a folder that the user cannot read. */
+const cannotSync = new Set(["EACCES", "EBADF", "EINVAL", "EISDIR", "ENOTSUP", "EPERM"])
+
+/** Makes the name of a new file survive a power failure. */
+const syncFolder = (path: string): Promise<void> =>
+  Fs.open(path, "r").then((folder) => folder.sync().finally(() => folder.close())).catch((error) => {
+    if (!cannotSync.has(error.code)) throw error
+  })
 
 /** Writes to a temporary file, which gets its name only when it is complete. */
 const openFile = Effect.fnUntraced(function*(path: string): Effect.fn.Return<Sink, Failure, Scope> {
@@ -42,21 +54,31 @@ const openFile = Effect.fnUntraced(function*(path: string): Effect.fn.Return<Sin
   // A link fails if its name exists, whereas a rename replaces the file. Some network drives have no links.
   const rename = Effect.suspend(() => existsSync(path) ? Effect.fail(exists) : attempt(() => Fs.rename(partial, path)))
   return {
-    write: (lines) => attempt(() => file.appendFile(`${lines.join("\n")}\n`)),
-    complete: Effect.andThen(
-      attempt(() => file.sync()),
-      Effect.catch(attempt(() => Fs.link(partial, path)), () => rename)
+    write: (lines) => attempt(() => file.appendFile(toFileText(lines))),
+    complete: attempt(() => file.sync()).pipe(
+      Effect.andThen(Effect.catch(attempt(() => Fs.link(partial, path)), () => rename)),
+      Effect.andThen(attempt(() => syncFolder(dirname(path))))
     )
   }
 })
 
-const findDeadMembers = ({ overview }: LocalNodes.Cluster): ReadonlyArray<string> => {
-  const members = overview.reports.flatMap(({ document }) => document.members)
-  const answering = new Set(overview.reports.map(({ document }) => document.name))
-  return [
-    ...new Set(members.filter(({ name, status }) => status === "Dead" && !answering.has(name)).map(({ name }) => name))
-  ]
-}
+/** Exports a map, and returns the node that has sent it. If a node stops before its first line, another one is asked. */
+const save = Effect.fnUntraced(function*(
+  cluster: LocalNodes.Cluster,
+  name: string,
+  write: Sink["write"]
+): Effect.fn.Return<LocalNodes.LocalNode, Failure> {
+  const node = yield* LocalNodes.nodeWith(cluster, name)
+  let hasWritten = false
+  const result = yield* Effect.result(LocalNodes.ask(node, { _tag: "Export", name }, (lines) => {
+    hasWritten = true
+    return write(lines)
+  }))
+  if (Result.isSuccess(result)) return node
+  const localNodes = cluster.localNodes.filter((other) => other !== node && other.copies.get(name)?.isSynced)
+  if (hasWritten || localNodes.length === 0) return yield* result.failure
+  return yield* save({ ...cluster, localNodes }, name, write)
+})
 
 export const backup = Command.make(
   "backup",
@@ -67,22 +89,12 @@ export const backup = Command.make(
   Effect.fnUntraced(
     function*({ file, ...flags }) {
       const sink = file === "-" ? standardOutput : yield* openFile(file)
-      const cluster = yield* LocalNodes.findCluster(flags)
-      const dead = findDeadMembers(cluster)
-      const silent = cluster.overview.unresponsive.map(({ name }) => name).filter((name) => !dead.includes(name))
-      if (silent.length > 0) {
-        const error = `${listNames(silent)} did not answer, and may have a map that the backup would lack.`
-        return yield* problem(error, "Check the cluster with \"effect-gossip doctor\", and repeat the backup.")
-      }
-      const incomplete = LocalNodes.findIncomplete(cluster.members)
-      if (incomplete !== undefined) return yield* incomplete
-      const sources = yield* Effect.forEach(
-        LocalNodes.allNames(cluster),
-        (name) => Effect.map(LocalNodes.nodeWith(cluster, name), (node) => ({ name, node }))
-      )
-      if (sources[0] === undefined) return yield* problem("The members have no map.", "Wait until a node is ready.")
+      const cluster = yield* findServingCluster(flags)
+      const names = LocalNodes.allNames(cluster)
+      const [first] = yield* Effect.forEach(names, (name) => LocalNodes.nodeWith(cluster, name))
+      if (first === undefined) return yield* problem("The members have no map.", "Wait until a node is ready.")
 
-      const { document } = sources[0].node
+      const { document } = first
       const createdAt = DateTime.formatIso(yield* DateTime.now)
       const header: typeof Header.Type = {
         backup: backupVersion,
@@ -92,28 +104,27 @@ export const backup = Command.make(
       }
       yield* sink.write([JSON.stringify(header)])
       let count = 0
-      yield* Effect.scoped(Effect.gen(function*() {
+      const sources = yield* Effect.scoped(Effect.gen(function*() {
         const advance = yield* showProgress("Saved", file === "-")
-        for (const { name, node } of sources) {
-          yield* LocalNodes.ask(node, { _tag: "Export", name }, (lines) => {
+        return yield* Effect.forEach(names, (name) =>
+          save(cluster, name, (lines) => {
             count += lines.length
             advance(lines.length)
             return sink.write(lines)
-          })
-        }
+          }))
       }))
       yield* sink.write([JSON.stringify({ count } satisfies typeof Footer.Type)])
       yield* sink.complete
 
-      const summary = { count, names: sources.map(({ name }) => name), deadMembers: dead }
-      yield* (file === "-" ? Output.note : Output.print)(summary, ({ count, deadMembers, names }, { paint }) => [
-        `${paint("green", "✓")} Saved ${entries(count)} of ${listNames(names, 10)}.`,
-        ...deadMembers.length === 0 ? [] : [
-          `${paint("yellow", "!")} The backup lacks any data that only these dead members have: ${
-            listNames(deadMembers, 10)
-          }.`
-        ]
-      ])
+      const dead = findDead(cluster.overview)
+      const detached = findDetached(cluster.overview, [...new Set(sources)])
+      const summary = { count, names, deadMembers: [...dead, ...detached] }
+      const kind = detached.length === 0 ? "dead" : "dead, starting, stopping or separated"
+      yield* (file === "-" ? Output.note : Output.print)(summary, ({ count, deadMembers, names }, { paint }) => {
+        const saved = `${paint("green", "✓")} Saved ${entries(count)} of ${listNames(names, 10)}.`
+        const warning = `The backup lacks any data that only these ${kind} members have: ${listNames(deadMembers, 10)}.`
+        return deadMembers.length === 0 ? [saved] : [saved, `${paint("yellow", "!")} ${warning}`]
+      })
     },
     Effect.scoped,
     Output.reportFailure

@@ -9,11 +9,14 @@ import { problem } from "./lines.ts"
 
 const cannotWrite = ({ message }: Error): Failure => problem(`Cannot write the output: ${message}.`)
 
-/** Writes lines of JSON unchanged. Only a terminal gets escape sequences, which leave the parsed value as it is. */
+/** Joins lines of JSON as ASCII, because `>` in Windows PowerShell 5.1 garbles all other characters. */
+export const toFileText = (lines: ReadonlyArray<string>): string => `${Escape.toAscii(lines.join("\n"))}\n`
+
+/** Writes lines of JSON. A terminal gets all characters that cannot control it. */
 export const printLines = (lines: ReadonlyArray<string>): Effect.Effect<void, Failure> =>
   lines.length === 0 ? Effect.void : Effect.suspend(() => {
     const { stdout } = process
-    const text = `${(stdout.isTTY ? lines.map(Escape.text) : lines).join("\n")}\n`
+    const text = stdout.isTTY ? `${lines.map(Escape.text).join("\n")}\n` : toFileText(lines)
     // If only a part of the text fits on the disk, `stdout.write` drops the rest and reports no error.
     if (fstatSync(stdout.fd).isFile()) {
       return Effect.try({ try: () => writeFileSync(stdout.fd, text), catch: (error) => cannotWrite(error as Error) })

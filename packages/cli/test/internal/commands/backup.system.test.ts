@@ -24,7 +24,35 @@ describe("backup", { timeout: 240_000 }, () => {
     expect(Fs.readdirSync(path("out"))).toEqual(["old"])
   })
 
-  it("warns of a dead member", async () => {
+  it("asks no node that starts or stops, and names it", async () => {
+    const { run, start, succeed } = makeMachine(Path.join(import.meta.dirname, "../../fixtures/collections.ts"))
+    const refusal = { code: 1, out: "", err: expect.stringContaining("the start or the stop of slow") }
+    const slow = await start({ COLLECTIONS: "slow", GOSSIP_NAME: "slow" })
+    expect(await run("backup", "-")).toMatchObject(refusal)
+    await succeed("map", "set", "Users", `{"id":1}`, "Ada")
+    slow.child.stdin.write("\n")
+    await slow.until("serving")
+    slow.child.kill("SIGTERM")
+    await slow.until("closing")
+    expect(await run("backup", "-")).toMatchObject(refusal)
+    await start({ COLLECTIONS: "map" })
+    expect(parseLines(await succeed("backup", "monday", "--json"))).toEqual([
+      { count: 1, names: ["Users"], deadMembers: ["slow"] }
+    ])
+  })
+
+  it("and an export contain only ASCII", async () => {
+    const { path, start, succeed } = makeMachine()
+    await start()
+    await succeed("map", "set", "gw/Notes", "Zoë", "😀")
+    await succeed("backup", "monday")
+    const file = Fs.readFileSync(path("monday"), "utf8")
+    for (const text of [file, await succeed("backup", "-"), await succeed("map", "export", "gw/Notes")]) {
+      expect(text).toContain(String.raw`"key":"Zo\u00eb","value":"\ud83d\ude00"`)
+    }
+  })
+
+  it("warns of a dead member until another one replaces it", async () => {
     const { run, start, succeed } = makeMachine()
     const [, second] = [await start(), await start({ GOSSIP_NAME: "second" })]
     second.child.kill("SIGKILL")
@@ -32,6 +60,8 @@ describe("backup", { timeout: 240_000 }, () => {
     const { code, err, out } = await run("backup", "-")
     expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining("dead members have: second") })
     expect(parseLines(out).at(-1)).toEqual({ count: 1 })
+    await start()
+    expect(parseLines(await succeed("backup", "monday", "--json"))).toMatchObject([{ deadMembers: [] }])
   })
 
   it("of version 1 comes back as it was, also an entry that the schema rejects, unless it is cut", async () => {

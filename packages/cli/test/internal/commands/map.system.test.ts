@@ -52,19 +52,20 @@ describe("map", { timeout: 120_000 }, () => {
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("not stable") })
   })
 
-  it("watches a prefix, passes text unchanged to a pipe, and fails when the node stops", async () => {
+  it("watches a prefix, passes all text to a pipe, and names the remedy when the node stops", async () => {
     const { spawnCommand, start, succeed } = makeMachine()
     const node = await start()
     const text = `\u009b31m\u202e${"x".repeat(3000)}`
     await succeed("map", "set", "gw/Notes", "a1", text)
     const watch = spawnCommand("map", "watch", "gw/Notes", "--prefix", "a")
-    await watch.until(text)
+    await watch.until(`\\u009b31m\\u202e${"x".repeat(3000)}`)
     await succeed("map", "set", "gw/Notes", "b1", "2")
     expect(await succeed("map", "delete", "gw/Notes", "--prefix", "a")).toContain("1 entry with this prefix. Nothing")
     await succeed("map", "delete", "gw/Notes", "--prefix", "a", "--yes")
     await watch.until("deleted")
     node.child.kill("SIGTERM")
     expect(await watch.code).not.toBe(0)
+    expect(watch.err()).toContain("has stopped. Repeat the command")
     expect(parseLines(watch.out())).toEqual([
       { map: "gw/Notes", key: "a1", value: text, expiresAt: null },
       { map: "gw/Notes", key: "a1", deleted: true }

@@ -1,0 +1,75 @@
+/** Chooses the nodes from which a backup reads, and finds the members whose data it may lack. */
+import type * as Overview from "@effect-gossip/core/Overview"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import type { Failure } from "../failure.ts"
+import { listNames } from "../layout.ts"
+import type { MemberStatus } from "../memberStatus.ts"
+import { problem } from "./lines.ts"
+import * as LocalNodes from "./localNodes.ts"
+import { areInContact, isServing } from "./trust.ts"
+
+const hasAnswered = ({ reports }: Overview.Document, name: string): boolean =>
+  reports.some(({ document }) => document.name === name)
+
+const isListedAs = ({ reports }: Overview.Document, name: string, status: MemberStatus): boolean =>
+  reports.some(({ document }) => document.members.some((member) => member.name === name && member.status === status))
+
+/**
+ * Returns the live members that have not answered. With `--node`, a suspected member does not count, because the last
+ * survivor of a cluster with `ClusterBus` can never declare the others dead.
+ */
+const findSilent = ({ overview }: LocalNodes.Cluster, flags: LocalNodes.Flags): ReadonlyArray<string> => {
+  const isGone = (name: string): boolean =>
+    isListedAs(overview, name, "Dead") || (Option.isSome(flags.node) && isListedAs(overview, name, "Suspect"))
+  return overview.unresponsive.map(({ name }) => name).filter((name) => !isGone(name))
+}
+
+/** Repeats the search if a member is silent, because in a deploy it may just have left, or be about to listen. */
+const findAnsweringCluster = Effect.fnUntraced(function*(flags: LocalNodes.Flags) {
+  const earlier: Array<string> = []
+  while (true) {
+    const cluster = yield* LocalNodes.findCluster(flags)
+    const { overview } = cluster
+    const failed = earlier.filter((name) => !hasAnswered(overview, name) && !isListedAs(overview, name, "Left"))
+    if (failed.length > 0) {
+      const error = `${listNames(failed)} did not answer, and may have a map that the backup would lack.`
+      return yield* problem(error, "Check the cluster with \"effect-gossip doctor\", and repeat the backup.")
+    }
+    const silent = findSilent(cluster, flags).filter((name) => !earlier.includes(name))
+    if (silent.length === 0) return cluster
+    earlier.push(...silent)
+  }
+})
+
+/** Returns the cluster without the nodes that start or stop. Fails unless it can list all maps of the others. */
+export const findServingCluster = Effect.fnUntraced(
+  function*(flags: LocalNodes.Flags): Effect.fn.Return<LocalNodes.Cluster, Failure> {
+    const cluster = yield* findAnsweringCluster(flags)
+    const localNodes = cluster.localNodes.filter(({ document }) => isServing(document))
+    if (localNodes.length === 0) {
+      const names = listNames(cluster.localNodes.map(({ name }) => name))
+      const error = `A backup would lack the maps that are not open during the start or the stop of ${names}.`
+      return yield* problem(error, "Wait until a node of this machine is ready, and repeat the backup.")
+    }
+    const members = cluster.members.filter(({ document }) => isServing(document))
+    const incomplete = LocalNodes.findIncomplete(members)
+    if (incomplete !== undefined) return yield* incomplete
+    return { ...cluster, localNodes, members }
+  }
+)
+
+/** Returns the members that `doctor` reports as dead, and those that it calls unresponsive after their death. */
+export const findDead = ({ problems, unresponsive }: Overview.Document): ReadonlyArray<string> => [
+  ...problems.filter(({ kind }) => kind === "MemberDied").flatMap(({ nodes }) => nodes),
+  ...unresponsive.map(({ name }) => name)
+]
+
+/** Returns the members that have answered, but start, stop or have no contact with a node that the backup has read. */
+export const findDetached = (
+  { reports }: Overview.Document,
+  sources: ReadonlyArray<LocalNodes.LocalNode>
+): ReadonlyArray<string> =>
+  reports
+    .filter(({ document }) => !isServing(document) || sources.some((node) => !areInContact(node.document, document)))
+    .map(({ document }) => document.name)
