@@ -28,8 +28,15 @@ describe("a write fails over an unreadable entry", () => {
       yield* map.awaitSynced
       const access = (yield* sim.on("n0", findAccess("test/Things")))!
       const lines = [{ map: "test/Things", key: "a", value: "text" }]
-      const flags = { isCheck: false, isBackup: true, ifAbsent: false, overwriteUnreadable: false }
-      yield* sim.on("n0", access({ _tag: "Import", name: "test/Things", lines, ...flags }, () => Effect.void))
+      const flags = {
+        isCheck: false,
+        isBackup: true,
+        ifAbsent: false,
+        overwriteUnreadable: false,
+        allowUnreadable: false,
+        prefix: null
+      }
+      yield* sim.on("n0", access({ _tag: "ImportLines", name: "test/Things", lines, ...flags }, () => Effect.void))
       yield* expectProtected(map, 1)
     }))
 

@@ -9,14 +9,14 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
-import * as Prefix from "../data/prefix.ts"
 import { entries, number, printLines, showProgress } from "../data/terminal.ts"
+import * as Escape from "../escape.ts"
 import { Failure } from "../failure.ts"
 import { switchFlag } from "../flags.ts"
 import * as Interruption from "../interruption.ts"
 import { listNames, table } from "../layout.ts"
 import * as Output from "../output.ts"
-import { mapImport, overwriteUnreadable } from "./mapImport.ts"
+import { mapImport, overwriteUnreadable, prefixFlag } from "./mapImport.ts"
 
 const name = Argument.String("map").pipe(Argument.withDescription("The name of the map"))
 const key = Argument.String("key").pipe(Argument.withDescription("The key, as JSON or as a string without quotes"))
@@ -27,6 +27,13 @@ const keysPerDelete = 500
 const parseLine = (line: string): DataRequests.MapLine => JSON.parse(line) as DataRequests.MapLine
 
 const done = (text: string): Output.View<unknown> => (_, { paint }) => [`${paint("green", "✓")} ${text}`]
+
+/** Sends a request whose answer has only a few lines. */
+const askForLines = Effect.fnUntraced(function*(node: LocalNodes.LocalNode, request: DataRequests.Request) {
+  const lines: Array<string> = []
+  const outcome = yield* LocalNodes.ask(node, request, (some) => Effect.asVoid(Effect.sync(() => lines.push(...some))))
+  return { lines, outcome }
+})
 
 const list = Command.make(
   "list",
@@ -59,14 +66,9 @@ const get = Command.make(
   { name, key, ...LocalNodes.flags },
   Effect.fnUntraced(function*({ key, name, ...flags }) {
     const node = yield* LocalNodes.findNode(flags, name)
-    const found: Array<string> = []
-    yield* LocalNodes.ask(
-      node,
-      { _tag: "Get", name, key },
-      (lines) => Effect.asVoid(Effect.sync(() => found.push(...lines)))
-    )
-    if (found[0] === undefined) return yield* problem(`${name} has no key ${key}.`)
-    yield* printLines((yield* Output.Json) ? found : [JSON.stringify(parseLine(found[0]).value)])
+    const { lines } = yield* askForLines(node, { _tag: "Get", name, key })
+    if (lines[0] === undefined) return yield* problem(`${name} has no key ${key}.`)
+    yield* printLines((yield* Output.Json) ? lines : [JSON.stringify(parseLine(lines[0]).value)])
   }, Output.reportFailure)
 ).pipe(Command.withDescription("Print the value of a key. With --json, print its whole entry"))
 
@@ -93,36 +95,34 @@ const set = Command.make(
   Effect.fnUntraced(function*({ key, name, overwriteUnreadable, timeToLive, value, ...flags }) {
     const node = yield* LocalNodes.findNode(flags, name)
     const request = { name, key, value, timeToLive: Option.getOrNull(timeToLive), overwriteUnreadable }
-    const { added, overwritten } = yield* LocalNodes.ask(node, { _tag: "Set", ...request })
+    const { lines, outcome: { added, overwritten } } = yield* askForLines(node, { _tag: "SetExactly", ...request })
     yield* LocalNodes.awaitStable(node, name)
-    yield* Output.print({ added, overwritten }, done(added > 0 ? "Added the key." : "Overwrote the key."))
+    const [stored, former] = lines.map(parseLine)
+    const lostExpiry = stored!.expiresAt === null ? former?.expiresAt ?? null : null
+    yield* Output.print({ added, overwritten, value: stored!.value, lostExpiry }, (_, { paint }) => {
+      const json = Escape.text(JSON.stringify(stored!.value))
+      const result = `${paint("green", "✓")} ${added > 0 ? "Added" : "Overwrote"} the key. Its value is ${json}`
+      if (lostExpiry === null) return [result]
+      return [
+        result,
+        `${paint("yellow", "!")} The entry has lost its expiry, ${lostExpiry}. To give it one, add --ttl.`
+      ]
+    })
   }, Output.reportFailure)
 ).pipe(Command.withDescription("Set a key, and wait until all live members have it"))
-
-/** Passes the lines of a map that have the prefix to `onLines`. */
-const forEachExported = <R>(
-  node: LocalNodes.LocalNode,
-  name: string,
-  prefix: Option.Option<string>,
-  onLines: (lines: ReadonlyArray<string>) => Effect.Effect<void, Failure, R>
-) => {
-  const select = Prefix.select(prefix)
-  const onAll = (lines: ReadonlyArray<string>) => Effect.flatMap(select(lines, (line) => parseLine(line).key), onLines)
-  return LocalNodes.ask(node, { _tag: "Export", name }, onAll)
-}
 
 const deleteByPrefix = Effect.fnUntraced(function*(
   node: LocalNodes.LocalNode,
   { isConfirmed, name, overwriteUnreadable, prefix }: {
     readonly name: string
-    readonly prefix: Option.Option<string>
+    readonly prefix: string
     readonly isConfirmed: boolean
     readonly overwriteUnreadable: boolean
   }
 ) {
   const keys: Array<unknown> = []
   let unreadable = 0
-  yield* forEachExported(node, name, prefix, (lines) =>
+  yield* LocalNodes.ask(node, { _tag: "ExportPrefix", name, prefix }, (lines) =>
     Effect.sync(() => {
       for (const line of lines.map(parseLine)) {
         keys.push(line.key)
@@ -154,7 +154,7 @@ const remove = Command.make(
   {
     name,
     key: Argument.optional(key),
-    prefix: Prefix.flag,
+    prefix: prefixFlag,
     isConfirmed: switchFlag("yes", "Delete the keys of --prefix. Without this flag, they are only counted"),
     overwriteUnreadable,
     ...LocalNodes.flags
@@ -165,7 +165,7 @@ const remove = Command.make(
       return yield* new Failure({ reason: "Usage", error: "Give either a key or --prefix." })
     }
     const node = yield* LocalNodes.findNode(options, name)
-    if (Option.isNone(key)) return yield* deleteByPrefix(node, options)
+    if (Option.isNone(key)) return yield* deleteByPrefix(node, { ...options, prefix: Option.getOrThrow(prefix) })
     const { deleted } = yield* LocalNodes.ask(node, { _tag: "Delete", name, key: key.value, overwriteUnreadable })
     yield* LocalNodes.awaitStable(node, name)
     yield* Output.print({ deleted }, done(deleted > 0 ? "Deleted the key." : "The map has no such key."))
@@ -174,32 +174,28 @@ const remove = Command.make(
 
 const watch = Command.make(
   "watch",
-  { name, prefix: Prefix.flag, ...LocalNodes.flags },
+  { name, prefix: prefixFlag, ...LocalNodes.flags },
   Effect.fnUntraced(function*({ name, prefix, ...flags }) {
     const node = yield* LocalNodes.findNode(flags, name)
-    const select = Prefix.select(prefix)
     yield* Interruption.treatAsNormalEnd
-    // A line without a key says that all entries follow again.
-    const onLine = (line: string) => {
-      const { key } = parseLine(line)
-      return key === undefined ? Effect.succeed([line]) : select([line], () => key)
-    }
-    yield* LocalNodes.ask(
-      node,
-      { _tag: "Watch", name },
-      (lines) => Effect.flatMap(Effect.forEach(lines, onLine), (selected) => printLines(selected.flat()))
-    )
+    const request: DataRequests.Request = Option.isSome(prefix)
+      ? { _tag: "WatchPrefix", name, prefix: prefix.value }
+      : { _tag: "Watch", name }
+    yield* LocalNodes.ask(node, request, printLines)
   }, Output.reportFailure)
 ).pipe(Command.withDescription("Print the entries of a map, and then each change"))
 
 const exportMap = Command.make(
   "export",
-  { name, prefix: Prefix.flag, ...LocalNodes.flags },
+  { name, prefix: prefixFlag, ...LocalNodes.flags },
   Effect.fnUntraced(
     function*({ name, prefix, ...flags }) {
       const node = yield* LocalNodes.findNode(flags, name)
       const advance = yield* showProgress("Exported", true)
-      yield* forEachExported(node, name, prefix, (lines) => Effect.map(printLines(lines), () => advance(lines.length)))
+      const request: DataRequests.Request = Option.isSome(prefix)
+        ? { _tag: "ExportPrefix", name, prefix: prefix.value }
+        : { _tag: "Export", name }
+      yield* LocalNodes.ask(node, request, (lines) => Effect.map(printLines(lines), () => advance(lines.length)))
     },
     Effect.scoped,
     Output.reportFailure

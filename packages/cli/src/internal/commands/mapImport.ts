@@ -1,197 +1,103 @@
 /** The command `map import`. It reads its file twice: first the nodes check all lines, and then they write them. */
-import type { DataRequests } from "@effect-gossip/core/internal"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
+import * as Param from "effect/cli/Param"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import * as Result from "effect/Result"
 import * as DataFile from "../data/dataFile.ts"
-import { KeyTally } from "../data/keyTally.ts"
-import { problem } from "../data/lines.ts"
+import { type Options, Pass, runPass } from "../data/importPass.ts"
+import { problem, sampleLine, wrongFile } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
-import * as Prefix from "../data/prefix.ts"
-import { entries, eraseProgress, number, showProgress } from "../data/terminal.ts"
+import { entries, number } from "../data/terminal.ts"
 import { Failure } from "../failure.ts"
 import { switchFlag } from "../flags.ts"
 import { count, listNames } from "../layout.ts"
 import * as Output from "../output.ts"
 
-/** The library's own maps describe the running processes, so their old entries must not return by default. */
-const ownMapPrefix = "@effect-gossip/"
+const usage = (error: string, remedy: string): Failure => new Failure({ reason: "Usage", error, remedy })
 
-/** A node handles a batch without a pause, so a batch must be small. */
-const maxBatchLines = 500
-
-/** The limit for the text of all unsent batches together, because a file can have lines of hundreds of maps. */
-const maxUnsentLength = 1024 * 1024
-
-interface Options {
-  readonly maps: ReadonlyArray<string>
-  readonly skips: ReadonlyArray<string>
-  readonly prefix: Option.Option<string>
-  readonly ifAbsent: boolean
-  readonly overwriteUnreadable: boolean
-}
-
-interface Batch {
-  readonly name: string
-  readonly isBackup: boolean
-  readonly lines: Array<DataRequests.Line>
-  readonly numbers: Array<number>
-  length: number
-}
-
-type Totals = Record<"added" | "overwritten" | "kept" | "expired" | "merged", number>
-
-/** The findings of one pass over the file. */
-interface Pass {
-  /** For each name, the node that has got its lines, and the counts of its keys. */
-  readonly targets: Map<string, { readonly node: LocalNodes.LocalNode; readonly tally: KeyTally }>
-  readonly missing: Map<string, Failure>
-  readonly skipped: Set<string>
-  badLines: number
-  expired: number
-  merged: number
-}
-
-const makePass = (): Pass => ({
-  targets: new Map(),
-  missing: new Map(),
-  skipped: new Set(),
-  badLines: 0,
-  expired: 0,
-  merged: 0
-})
-
-const totalsOf = ({ expired, merged, targets }: Pass): Totals => {
-  const sum = (counter: keyof KeyTally["counts"]): number =>
-    Array.from(targets.values()).reduce((total, { tally }) => total + tally.counts[counter], 0)
-  return { added: sum("added"), overwritten: sum("overwritten"), kept: sum("kept"), expired, merged }
-}
-
-const nameOf = (line: DataRequests.Line): string => "map" in line ? line.map : line.crdt
-
-const isWanted = ({ maps, prefix, skips }: Options, line: DataRequests.Line): boolean => {
-  const name = nameOf(line)
-  if (skips.includes(name) || ("crdt" in line && Option.isSome(prefix))) return false
-  return maps.length > 0 ? maps.includes(name) : !name.startsWith(ownMapPrefix)
-}
-
-const runPass = Effect.fnUntraced(function*(
-  cluster: LocalNodes.Cluster,
-  path: string,
-  options: Options,
-  { isCheck, pass }: { readonly isCheck: boolean; readonly pass: Pass }
-) {
-  const { ifAbsent, overwriteUnreadable } = options
-  const advance = yield* showProgress(isCheck ? "Checked" : "Imported")
-  const select = Prefix.select(options.prefix)
-  const batches = new Map<string, Batch>()
-  let unsentLength = 0
-
-  const reportBadLine = (line: number, cause: string) => {
-    pass.badLines++
-    const note = Output.note({ line, problem: cause }, (bad) => [`line ${bad.line}: ${bad.problem}`])
-    return Effect.andThen(eraseProgress, note)
+/** Returns a failure if a name or the prefix does not select what the user has meant. */
+const findWrongSelection = (
+  { skipped, targets }: Pass,
+  { maps, prefix, skips }: Options,
+  cluster: LocalNodes.Cluster
+): Failure | undefined => {
+  const known = new Set([...skipped, ...targets.keys(), ...LocalNodes.allNames(cluster)])
+  const unknown = skips.filter((name) => !known.has(name))
+  if (unknown.length > 0) {
+    const error = `--skip names ${listNames(unknown)}, which neither the file nor the cluster has. Nothing was written.`
+    return problem(error, `Use one of these names: ${listNames([...known], 20)}.`)
   }
+  for (const [name, { hasLines, prefixProblem }] of targets) {
+    if (hasLines || prefixProblem === undefined) continue
+    const remedy = maps.length === 0 ? "Add --map for each map that has such keys." : "Correct --prefix or --map."
+    return usage(`For ${name}, ${prefixProblem}. Nothing was written.`, remedy)
+  }
+  const absent = maps.filter((name) => !targets.get(name)?.hasLines)
+  if (absent.length > 0) {
+    const selection = Option.isSome(prefix) ? " with this prefix" : ""
+    return problem(`The file has no entry of ${listNames(absent)}${selection}. Nothing was written.`)
+  }
+  if (targets.size > 0 || skipped.size === 0) return undefined
+  return problem(
+    `The import skips all lines of the file, which belong to ${listNames([...skipped], 10)}. Nothing was written.`,
+    "Name the map with --map. A map of the library needs that flag, and --prefix takes no CRDT."
+  )
+}
 
-  const send = Effect.fnUntraced(function*({ isBackup, length, lines, name, numbers }: Batch) {
-    unsentLength -= length
-    batches.delete(name)
-    const found = yield* Effect.result(LocalNodes.nodeWith(cluster, name))
-    if (Result.isFailure(found)) {
-      pass.missing.set(name, found.failure)
-      return
-    }
-    const node = found.success
-    const request = { _tag: "Import", name, lines, isCheck, isBackup, ifAbsent, overwriteUnreadable } as const
-    const outcome = yield* LocalNodes.ask(node, request)
-    for (const { index, problem: cause } of outcome.problems) yield* reportBadLine(numbers[index]!, cause)
-    const tally = pass.targets.get(name)?.tally ?? new KeyTally(outcome.room ?? Infinity)
-    tally.add(outcome)
-    pass.targets.set(name, { node, tally })
-    pass.expired += outcome.expired
-    pass.merged += outcome.merged
-    advance(lines.length)
-  })
-
-  const sendAll = Effect.suspend(() => Effect.forEach([...batches.values()], send, { discard: true }))
-
-  const onItems = Effect.fnUntraced(function*(items: ReadonlyArray<DataFile.Item>, isBackup: boolean) {
-    const wanted: Array<DataFile.Item & { readonly entry: DataRequests.Line }> = []
-    for (const item of items) {
-      if (Result.isFailure(item.line)) yield* reportBadLine(item.number, item.line.failure)
-      else if (isWanted(options, item.line.success)) wanted.push({ ...item, entry: item.line.success })
-      else pass.skipped.add(nameOf(item.line.success))
-    }
-    for (const { entry, length, number } of yield* select(wanted, ({ entry }) => (entry as DataRequests.MapLine).key)) {
-      const name = nameOf(entry)
-      const batch = batches.get(name) ?? { name, isBackup, lines: [], numbers: [], length: 0 }
-      batches.set(name, batch)
-      batch.lines.push(entry)
-      batch.numbers.push(number)
-      batch.length += length
-      unsentLength += length
-      if (batch.lines.length >= maxBatchLines) yield* send(batch)
-      if (unsentLength >= maxUnsentLength) yield* sendAll
-    }
-  })
-
-  yield* DataFile.forEachItems(path, onItems)
-  yield* sendAll
-}, Effect.scoped)
+const findExceededLimit = ({ targets }: Pass): Failure | undefined => {
+  for (const [name, { tally: { counts, free, mostGrowth } }] of targets) {
+    const full = (room: string, added: number, option: string): Failure =>
+      problem(
+        `${name} has room for ${room}, but the file adds up to ${number(added)}. Nothing was written.`,
+        `Raise the map's ${option}.`
+      )
+    if (counts.added > free.keys) return full(entries(free.keys), counts.added, "maxKeys")
+    if (mostGrowth > free.bytes) return full(`${number(free.bytes)} bytes`, mostGrowth, "maxBytes")
+  }
+  return undefined
+}
 
 /** Returns the reason for which nothing may be written, if there is one. */
-const findObstacle = ({ badLines, missing, targets }: Pass, { maps, prefix }: Options): Failure | undefined => {
+const findObstacle = (pass: Pass, options: Options, cluster: LocalNodes.Cluster): Failure | undefined => {
+  const { badLines, missing, replacingReadable } = pass
   if (missing.size > 0) {
     const skips = Array.from(missing.keys(), (name) => `--skip ${name}`).join(" ")
     const causes = Array.from(missing.values(), ({ error }) => error).join(" ")
     return problem(`${causes} Nothing was written.`, `${[...missing.values()][0]!.remedy} Or add ${skips}.`)
   }
-  if (badLines > 0) return problem(`The file has ${count(badLines, "bad line")}. Nothing was written.`)
-  const absent = maps.filter((name) => !targets.has(name))
-  if (absent.length > 0) {
-    const selection = Option.isSome(prefix) ? " with this prefix" : ""
-    return problem(`The file has no entry of ${listNames(absent)}${selection}. Nothing was written.`)
-  }
-  const [name, full] = [...targets].find(([, { tally }]) => tally.counts.added > Math.max(tally.room, 0)) ?? []
-  if (full === undefined) return undefined
-  const { counts, room } = full.tally
-  const error = `${name} has room for ${entries(Math.max(room, 0))}, but the file adds up to ${
-    number(counts.added)
-  }. Nothing was written.`
-  return problem(error, "Raise the map's maxKeys.")
+  if (badLines > 0) return wrongFile(`The file has ${count(badLines, "bad line")}. Nothing was written.`, "Correct it.")
+  const obstacle = findWrongSelection(pass, options, cluster) ?? findExceededLimit(pass)
+  if (obstacle !== undefined || replacingReadable === 0 || options.allowUnreadable) return obstacle
+  return problem(
+    `${
+      count(replacingReadable, "line")
+    } would replace readable data by data that the node's schema rejects. Nothing was written.`,
+    `Add --allow-unreadable to write them anyway. With --dry-run --print too, it marks them as "unreadable".`
+  )
 }
 
-/** Checks the whole file, and fails if nothing may be written. */
-const check = Effect.fnUntraced(function*(cluster: LocalNodes.Cluster, path: string, options: Options) {
-  const pass = makePass()
-  yield* runPass(cluster, path, options, { isCheck: true, pass })
-  const obstacle = findObstacle(pass, options)
-  if (obstacle !== undefined) return yield* obstacle
-  return { totals: totalsOf(pass), skipped: [...pass.skipped] }
-})
-
-interface Summary extends Totals {
-  readonly isDryRun: boolean
-  readonly skipped: ReadonlyArray<string>
+const summarize = ({ expired, skipped, targets, unreadable }: Pass, isDryRun: boolean) => {
+  const sum = (counter: "added" | "overwritten" | "kept" | "merged"): number =>
+    Array.from(targets.values()).reduce((total, { tally }) => total + tally.counts[counter], 0)
+  const [added, overwritten, kept, merged] = [sum("added"), sum("overwritten"), sum("kept"), sum("merged")]
+  return { added, overwritten, kept, expired, merged, unreadable, isDryRun, skipped: [...skipped] }
 }
 
-const showSummary: Output.View<Summary> = (
-  { added, expired, isDryRun, kept, merged, overwritten, skipped },
+const showSummary: Output.View<ReturnType<typeof summarize>> = (
+  { added, expired, isDryRun, kept, merged, overwritten, skipped, unreadable },
   { paint }
 ) => {
   const parts = [`${number(added)} added`, `${number(overwritten)} overwritten`]
   if (kept > 0) parts.push(`${number(kept)} kept as they are`)
   if (expired > 0) parts.push(`${number(expired)} expired`)
   if (merged > 0) parts.push(`${count(merged, "CRDT")} merged`)
-  return [
-    `${paint("green", "✓")} ${isDryRun ? "Nothing was written. The import would give" : "Imported"}: ${
-      parts.join(", ")
-    }.`,
-    ...skipped.length === 0 ? [] : [paint("dim", `  Skipped: ${listNames(skipped, 10)}.`)]
-  ]
+  const verb = isDryRun ? "Nothing was written. The import would give" : "Imported"
+  const lines = [`${paint("green", "✓")} ${verb}: ${parts.join(", ")}.`]
+  if (unreadable > 0) lines.push(`${paint("yellow", "!")} The node's schema rejects ${number(unreadable)} of them.`)
+  if (skipped.length > 0) lines.push(paint("dim", `  Skipped: ${listNames(skipped, 10)}.`))
+  return lines
 }
 
 export const overwriteUnreadable = switchFlag(
@@ -199,42 +105,73 @@ export const overwriteUnreadable = switchFlag(
   "Also replace entries that the node's schema rejects"
 )
 
+export const prefixFlag = Flag.String("prefix").pipe(
+  Flag.withDescription(`Only the keys that begin with this text, or with these elements, such as '["acme"]'`),
+  // An unset variable of a shell would otherwise select all keys.
+  Flag.filter(
+    (text) => text !== "" && !/^\s*(""|\[\s*\])\s*$/.test(text),
+    () => "Expected a prefix that is not empty."
+  ),
+  Flag.optional
+)
+
 export const mapImport = Command.make(
   "import",
   {
     file: Argument.String("file").pipe(Argument.withDescription("An export or a backup, or - for standard input")),
+    // The other commands begin with the name of the map, so `import NAME FILE` is a likely mistake.
+    secondFile: Argument.optional(Param.withHidden(Argument.String("second-file"))),
     maps: Flag.String("map").pipe(Flag.withDescription("Import only this map or CRDT. Repeatable"), Flag.atLeast(0)),
     skips: Flag.String("skip").pipe(Flag.withDescription("Leave out this map or CRDT. Repeatable"), Flag.atLeast(0)),
-    prefix: Prefix.flag,
+    prefix: prefixFlag,
     ifAbsent: switchFlag("if-absent", "Keep the keys that exist"),
     isDryRun: switchFlag("dry-run", "Only check the file, and count"),
+    prints: switchFlag("print", "With --dry-run, print the lines that the import would write"),
     overwriteUnreadable,
+    allowUnreadable: switchFlag(
+      "allow-unreadable",
+      "Let lines that the node's schema rejects replace readable entries"
+    ),
     ...LocalNodes.flags
   },
   Effect.fnUntraced(
-    function*({ file, isDryRun, ...options }) {
+    function*({ file, isDryRun, prints, secondFile, ...options }) {
+      if (Option.isSome(secondFile)) {
+        const form = `effect-gossip map import ${secondFile.value} --map ${file}`
+        return yield* usage("The import takes one file, whose lines name their maps.", `For one map, run "${form}".`)
+      }
+      if (prints && !isDryRun) return yield* usage("--print needs --dry-run.", "Add --dry-run.")
       const path = yield* DataFile.makeRereadable(file)
       const cluster = yield* LocalNodes.findCluster(options)
-      const checked = yield* check(cluster, path, options)
-      const { skipped } = checked
-      if (isDryRun) return yield* Output.print({ ...checked.totals, isDryRun, skipped }, showSummary)
+      const input = { cluster, options, path }
+      const check = new Pass()
+      yield* runPass(input, "Check", check)
+      const obstacle = findObstacle(check, options, cluster)
+      if (obstacle !== undefined) return yield* obstacle
+      if (isDryRun && !prints) return yield* Output.print(summarize(check, isDryRun), showSummary)
 
-      const pass = makePass()
+      const pass = new Pass()
       const describeStop = (): string => {
-        const { added, overwritten } = totalsOf(pass)
+        const { added, overwritten } = summarize(pass, isDryRun)
         return `The import has stopped after at least ${entries(added + overwritten)}.`
       }
-      yield* runPass(cluster, path, options, { isCheck: false, pass }).pipe(
+      yield* prints ? runPass(input, "Print", pass) : runPass(input, "Write", pass).pipe(
         Effect.mapError(({ error, reason }) =>
           new Failure({ reason, error: `${error} ${describeStop()}`, remedy: "Repeat it." })
         ),
         Effect.onInterrupt(() => Output.note({ error: describeStop(), remedy: "Repeat it." }, Output.showFailure))
       )
       if (pass.badLines > 0) return yield* problem("The file has changed during the import.", "Repeat the import.")
+      if (prints) return yield* Output.note(summarize(pass, isDryRun), showSummary)
       yield* Effect.forEach(pass.targets, ([name, { node }]) => LocalNodes.awaitStable(node, name), { discard: true })
-      yield* Output.print({ ...totalsOf(pass), isDryRun, skipped }, showSummary)
+      yield* Output.print(summarize(pass, isDryRun), showSummary)
     },
     Effect.scoped,
     Output.reportFailure
   )
-).pipe(Command.withDescription("Check an export or a backup, and then write its entries"))
+).pipe(
+  Command.withShortDescription("Check an export or a backup, and then write its entries"),
+  Command.withDescription(
+    `Check an export or a backup, and then write its entries. A line looks like this:\n  ${sampleLine}`
+  )
+)

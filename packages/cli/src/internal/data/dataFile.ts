@@ -16,8 +16,6 @@ import { pipeline } from "node:stream/promises"
 import type { Failure } from "../failure.ts"
 import { forEachLines, problem, wrongFile } from "./lines.ts"
 
-export { sampleLine } from "./lines.ts"
-
 export const backupVersion = 1
 
 export const Header = Schema.Struct({

@@ -4,7 +4,8 @@ import * as Os from "node:os"
 import * as Path from "node:path"
 import { gzipSync } from "node:zlib"
 import { expect, it, onTestFinished } from "vitest"
-import { forEachItems, sampleLine } from "../../../src/internal/data/dataFile.ts"
+import { forEachItems } from "../../../src/internal/data/dataFile.ts"
+import { sampleLine } from "../../../src/internal/data/lines.ts"
 
 const backup = Fs.readFileSync(Path.join(import.meta.dirname, "../../fixtures/backup.v1.jsonl"), "utf8")
 const lines = backup.trimEnd().split("\n")

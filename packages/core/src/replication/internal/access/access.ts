@@ -44,7 +44,7 @@ export const describe = (
 }
 
 const isWrite = (request: Request): boolean =>
-  request._tag === "Import" ? !request.isCheck : ["Set", "Delete", "DeleteAll"].includes(request._tag)
+  request._tag === "ImportLines" ? !request.isCheck : ["SetExactly", "Delete", "DeleteAll"].includes(request._tag)
 
 /** Offers a collection to the command until the scope closes. */
 export const register = (

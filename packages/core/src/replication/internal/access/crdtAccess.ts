@@ -7,7 +7,7 @@ import type { State } from "../../../crdt/state.ts"
 import type { States } from "../../../crdt/states.ts"
 import type { OpenCollection } from "../openCollection.ts"
 import { describe, type Handle, orRefuse, refuse } from "./access.ts"
-import { type Line, nothing, type RequestOf } from "./requests.ts"
+import { type Line, type LineOutcome, nothing, type RequestOf, unchanged } from "./requests.ts"
 
 export interface Parts {
   readonly collection: OpenCollection
@@ -53,23 +53,35 @@ export const make = ({ collection, currentState, findValueProblem, maxValueSize,
     )
   }
 
-  const importLines = Effect.fnUntraced(function*({ isBackup, isCheck, lines }: RequestOf<"Import">) {
+  const importLines = Effect.fnUntraced(function*(request: RequestOf<"ImportLines">) {
     let imported = currentState()
     const problems: Array<{ readonly index: number; readonly problem: string }> = []
-    for (const [index, line] of lines.entries()) {
-      const merged = mergeLine(imported, line, isBackup)
-      if (Result.isSuccess(merged)) imported = merged.success
-      else problems.push({ index, problem: merged.failure })
+    const lines: Array<LineOutcome> = []
+    for (const [index, line] of request.lines.entries()) {
+      const merged = mergeLine(imported, line, request.isBackup)
+      if (Result.isFailure(merged)) {
+        problems.push({ index, problem: merged.failure })
+      } else if (merged.success !== imported) {
+        const isReadable = findValueProblem(merged.success) === undefined
+        const replacesReadable = !isReadable && collection.handle.size().keys > 0 &&
+          findValueProblem(imported) === undefined
+        if (replacesReadable && !request.allowUnreadable) {
+          problems.push({ index, problem: `${name} would become unreadable` })
+        }
+        lines.push({ ...unchanged, index, counter: "merged", isReadable, replacesReadable })
+        imported = merged.success
+      }
     }
-    const outcome = { ...nothing, merged: lines.length, problems }
-    if (isCheck) return { outcome }
+    const outcome = { ...nothing, merged: Math.min(lines.length, 1), lines, problems }
+    if (request.isCheck) return { outcome }
     if (problems.length > 0) return yield* refuse(problems[0]!.problem)
     return { outcome, version: yield* orRefuse(collection.update(() => imported)) }
   })
 
   return (request, send) => {
     if (request._tag === "List") return describe(collection, "Crdt", send)
-    if (request._tag === "Import") return importLines(request)
+    if (request._tag === "PrepareImport") return Effect.succeed({ outcome: nothing })
+    if (request._tag === "ImportLines") return importLines(request)
     if (request._tag !== "Export") return refuse(`${name} is a CRDT, which has no keys`)
     const bytes = states.encode(currentState())
     if (bytes === undefined) return refuse(`the state of ${name} is too large`)

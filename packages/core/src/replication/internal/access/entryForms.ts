@@ -73,6 +73,8 @@ export const normalize = <A>(codec: Binary<A>, bytes: Uint8Array): Bytes =>
     return problem === undefined ? Result.succeed(stored) : Result.fail(problem)
   })
 
+export const looksLikeJson = (text: string): boolean => /^\s*["[{]/.test(text)
+
 /** One meaning of typed text. `loss` says why `json` is not exactly what was typed. */
 export interface Reading {
   readonly json: unknown

@@ -45,15 +45,24 @@ export type CollectionLine = typeof CollectionLine.Type
 
 const name = Schema.String
 const overwriteUnreadable = Schema.Boolean
+const prefix = Schema.String
 
-/** A key or a value is text where a person has typed it, because only the node's schema can tell `42` from `"42"`. */
+/**
+ * A key, a value or a prefix is text where a person has typed it, because only the node's schema can tell `42` from `"42"`.
+ *
+ * A request that changes needs a new tag. A node of an older release ignores an unknown field, and would answer a request for a
+ * prefix with all keys.
+ */
 export const Request = Schema.TaggedUnion({
   /** Asks for a `CollectionLine` of each map and CRDT. */
   List: {},
   Get: { name, key: Schema.String },
   Export: { name },
+  ExportPrefix: { name, prefix },
   Watch: { name },
-  Set: {
+  WatchPrefix: { name, prefix },
+  /** Sends the line of the new entry, and then that of the entry which it has replaced. */
+  SetExactly: {
     name,
     key: Schema.String,
     value: Schema.String,
@@ -62,14 +71,19 @@ export const Request = Schema.TaggedUnion({
   },
   Delete: { name, key: Schema.String, overwriteUnreadable },
   DeleteAll: { name, keys: Schema.Array(Schema.Unknown), overwriteUnreadable },
-  Import: {
+  /** Asks how much room a map has. The outcome has a problem if no key of the map's schema can have the prefix. */
+  PrepareImport: { name, prefix: Schema.NullOr(prefix) },
+  ImportLines: {
     name,
+    prefix: Schema.NullOr(prefix),
     lines: Schema.Array(Schema.Union([MapLine, CrdtLine])),
     /** Reports what the import would do, and writes nothing. */
     isCheck: Schema.Boolean,
     /** The entries come back as they were, even if today's schemas reject them. */
     isBackup: Schema.Boolean,
     ifAbsent: Schema.Boolean,
+    /** Lets a line that today's schemas reject replace data that they accept. */
+    allowUnreadable: Schema.Boolean,
     overwriteUnreadable
   },
   /** Waits until the writes of all earlier requests are stable. `timeout` is in milliseconds. */
@@ -78,7 +92,24 @@ export const Request = Schema.TaggedUnion({
 export type Request = typeof Request.Type
 export type RequestOf<Tag extends Request["_tag"]> = Extract<Request, { readonly _tag: Tag }>
 
-const Keys = Schema.Array(Schema.String)
+/** What a line does to its key, or to its CRDT. With this, an import counts a repeated key once, and checks the map's limits. */
+const LineOutcome = Schema.Struct({
+  /** The index of the line in the request. */
+  index: Schema.Int,
+  counter: Schema.Literals(["added", "overwritten", "deleted", "kept", "merged"]),
+  /** The stored key, as a binary string. */
+  key: Schema.String,
+  /** The bytes of the entry after the write, and before it. */
+  size: Schema.Int,
+  formerSize: Schema.Int,
+  /** Whether today's schemas accept the line. */
+  isReadable: Schema.Boolean,
+  /** Whether the line makes readable data unreadable. */
+  replacesReadable: Schema.Boolean
+})
+export type LineOutcome = typeof LineOutcome.Type
+
+export const unchanged = { key: "", size: 0, formerSize: 0, isReadable: true, replacesReadable: false } as const
 
 /** The numbers of keys that a request has changed, or would change. */
 export const Outcome = Schema.Struct({
@@ -88,12 +119,11 @@ export const Outcome = Schema.Struct({
   /** Existing keys that `ifAbsent` has left alone. */
   kept: Schema.Int,
   expired: Schema.Int,
-  /** States of CRDTs. */
+  /** CRDTs that have changed. */
   merged: Schema.Int,
-  /** The stored keys behind three of the counts, as binary strings. With them, an import counts a repeated key once. */
-  keys: Schema.optionalKey(Schema.Struct({ added: Keys, overwritten: Keys, kept: Keys })),
-  /** The number of further keys that fit into the map. */
-  room: Schema.optionalKey(Schema.Int),
+  lines: Schema.optionalKey(Schema.Array(LineOutcome)),
+  /** The further keys and bytes that fit into the map. */
+  free: Schema.optionalKey(Schema.Struct({ keys: Schema.Int, bytes: Schema.Int })),
   /** The bad lines of a check, by their index in the request. */
   problems: Schema.Array(Schema.Struct({ index: Schema.Int, problem: Schema.String }))
 })

@@ -28,9 +28,16 @@ const importStates = Effect.fnUntraced(function*(...states: ReadonlyArray<State>
   const access = (yield* findAccess("test/Visits"))!
   const encode = Schema.encodeSync(GCounter.schema)
   const lines = states.map((state) => ({ crdt: "test/Visits", state: Base64.encode(encode(state)) }))
-  const flags = { isCheck: false, isBackup: true, ifAbsent: false, overwriteUnreadable: false }
+  const flags = {
+    isCheck: false,
+    isBackup: true,
+    ifAbsent: false,
+    overwriteUnreadable: false,
+    allowUnreadable: false,
+    prefix: null
+  }
   const isAccepted = yield* Effect.isSuccess(
-    access({ _tag: "Import", name: "test/Visits", lines, ...flags }, () => Effect.void)
+    access({ _tag: "ImportLines", name: "test/Visits", lines, ...flags }, () => Effect.void)
   )
   return { isAccepted, value: yield* visits.value }
 })
@@ -83,9 +90,16 @@ describe("an import of a CRDT", () => {
           const access = (yield* findAccess(name))!
           const exported: Array<object> = []
           const exportState = access({ _tag: "Export", name }, (lines) => Effect.sync(() => exported.push(...lines)))
-          const flags = { isCheck: false, isBackup: false, ifAbsent: false, overwriteUnreadable: false }
+          const flags = {
+            isCheck: false,
+            isBackup: false,
+            ifAbsent: false,
+            overwriteUnreadable: false,
+            allowUnreadable: false,
+            prefix: null
+          }
           const accepts = (line: CrdtLine) =>
-            Effect.isSuccess(access({ _tag: "Import", name, lines: [line], ...flags }, () => Effect.void))
+            Effect.isSuccess(access({ _tag: "ImportLines", name, lines: [line], ...flags }, () => Effect.void))
           const Numbers = ORSet(Schema.Int)
           const numbers = Result.getOrThrow(Numbers.add(Numbers.empty, { node: "blue", incarnation: 10 }, 1))
           const line = { crdt: name, state: Base64.encode(Schema.encodeSync(Numbers.schema)(numbers)) }
