@@ -6,10 +6,9 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
-import * as Cbor from "../../../internal/encoding/cbor.ts"
 import { binaryKeys } from "../../../internal/encoding/keyCodec.ts"
 import { monotonicMillis } from "../../../internal/time/monotonicTime.ts"
-import { InnerFormat } from "../map/innerFormat.ts"
+import { findProblemOf, InnerFormat } from "../map/innerFormat.ts"
 import type { makeReader, MapParts } from "../map/reader.ts"
 import { refuse, type Refused } from "./access.ts"
 import { type Bytes, firstAccepted, makeForm, normalize, readingsOf } from "./entryForms.ts"
@@ -40,11 +39,8 @@ export const makeMapLines = Effect.fnUntraced(function*<K, V>({ id, keys, reader
   const valueForm = makeForm(inner)
   const exactKeys = binaryKeys(schemas.key, { onExcessProperty: "error" })
 
-  const findValueProblem = (bytes: Uint8Array): Effect.Effect<string | undefined> => {
-    const value = values.decode(bytes)
-    if (Result.isFailure(value)) return Effect.succeed(value.failure)
-    return inner === undefined ? Effect.undefined : inner.findProblem(Cbor.decode(bytes) as Uint8Array)
-  }
+  const findValueProblem = (bytes: Uint8Array): Effect.Effect<string | undefined> =>
+    findProblemOf(inner, values.decode(bytes))
 
   const isUnreadable = ({ key, value }: Listed): Effect.Effect<boolean> =>
     Effect.mapEager(findValueProblem(value), (problem) => problem !== undefined || Result.isFailure(keys.decode(key)))

@@ -1,5 +1,6 @@
 import * as Context from "effect/Context"
-import type * as Effect from "effect/Effect"
+import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 
 /**
  * The values of a map whose schema stores bytes in a format of its own. With it, the command `effect-gossip` shows and takes
@@ -27,3 +28,12 @@ export const InnerFormat: Context.Reference<InnerFormat | undefined> = Context.R
   "@effect-gossip/core/replication/internal/map/innerFormat/InnerFormat",
   { defaultValue: () => undefined }
 )
+
+/** Returns the reason if the schema of a map has rejected a value, or if the application's own schema rejects it. */
+export const findProblemOf = (
+  inner: InnerFormat | undefined,
+  decoded: Result.Result<unknown, string>
+): Effect.Effect<string | undefined> =>
+  Result.isFailure(decoded)
+    ? Effect.succeed(decoded.failure)
+    : inner?.findProblem(decoded.success as Uint8Array) ?? Effect.undefined

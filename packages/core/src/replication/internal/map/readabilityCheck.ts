@@ -14,7 +14,7 @@ import { unreadableData } from "../../../internal/reporting/unreadableDataProble
 import type { End } from "../../firstSync/syncGate.ts"
 import type { StoredEntry } from "../collection/entries.ts"
 import type { ChangedEntry } from "../model.ts"
-import { InnerFormat } from "./innerFormat.ts"
+import { findProblemOf, InnerFormat } from "./innerFormat.ts"
 import { type makeReader, type MapParts, yieldAfter } from "./reader.ts"
 
 /** `Unchecked` -> `Searching` <-> `Readable`. `reset` returns to `Unchecked`. */
@@ -54,12 +54,6 @@ export const makeReadabilityCheck = () => {
 
     const find = (encodedKey: string): StoredEntry | undefined => handle.collection?.entries.get(encodedKey)
 
-    const findProblem = (entry: StoredEntry): Effect.Effect<string | undefined> => {
-      const value = Result.flatMap(keys.decode(entry.key), () => values.decode(entry.value!))
-      if (Result.isFailure(value)) return Effect.succeed(value.failure)
-      return inner?.findProblem(value.success as Uint8Array) ?? Effect.undefined
-    }
-
     function* candidatesAfter(before: State): Iterable<StoredEntry | undefined> {
       if (before._tag === "Searching") {
         for (const encodedKey of before.changed) yield find(encodedKey)
@@ -79,7 +73,10 @@ export const makeReadabilityCheck = () => {
         if (++count % yieldAfter === 0) yield* Effect.yieldNow
         if (entry?.encodedValue === undefined) continue
         const { encodedKey, encodedValue } = entry
-        const problem = yield* findProblem(entry)
+        const problem = yield* findProblemOf(
+          inner,
+          Result.flatMap(keys.decode(entry.key), () => values.decode(entry.value!))
+        )
         if (problem === undefined) {
           // After a `reset` in the meantime, the next search must not trust this result.
           if (state._tag === "Searching") state = { _tag: "Readable", encodedKey, encodedValue }
