@@ -11,7 +11,7 @@ import type { DurableActivation } from "../activation.ts"
 import { Mutex } from "../mutex.ts"
 import { type Change, Draft } from "../state/draft.ts"
 import { type Drafts, runWithDraft } from "../state/state.ts"
-import type { StoredWork } from "../state/storedWork.ts"
+import { kindOf, type StoredWork } from "../state/storedWork.ts"
 
 /** The type omits the errors of the application, because they are only logged. */
 export type Handler = Effect.Effect<unknown, never, Scope>
@@ -35,7 +35,7 @@ export const limit = <A>(
 export interface Turns<S = never> {
   /** Returns the present form of a timer or a task, unless it has been removed. */
   readonly find: (id: string) => StoredWork | undefined
-  readonly hasName: (name: string) => boolean
+  readonly hasTask: (name: string) => boolean
   /** Commits a change of stored work, which can share its write with the waiting turns. The caller must hold the mutex. */
   readonly commit: (change: Change<S>) => void
   /**
@@ -107,7 +107,8 @@ export const make = <S, T, E>(
       unflushedChanges++
       flushUnlessShared()
     },
-    hasName: (name) => activation.current().timers.some((work) => work.name === name),
+    hasTask: (name) =>
+      activation.current().timers.some((work) => work.name === name && kindOf(definition, work) === "task"),
     run: (id, handlerOf) =>
       Effect.acquireUseRelease(
         Effect.sync(() => openTurns++),
