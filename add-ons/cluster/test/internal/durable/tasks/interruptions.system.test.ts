@@ -55,7 +55,10 @@ const run = (work: (task: Task) => Step, timeout?: Duration.Input): Result => {
       onTask: (task) => Effect.map(work(task), () => task.finish((state) => state.update(() => "shipped")))
     })
   )
-  const layer = Layer.provideMerge(ClusterTest.layer(application, { shardingConfig: { shardsPerGroup: 4 } }), logging)
+  const layer = Layer.provideMerge(
+    ClusterTest.layer(application, { persistMessages: true, shardingConfig: { shardsPerGroup: 4 } }),
+    logging
+  )
   const describeOrder = Effect.fnUntraced(function*(id: string) {
     return `${yield* (yield* Order.client)(id).Get()} ${yield* (yield* Wallet.client)(id).Get()}`
   })
