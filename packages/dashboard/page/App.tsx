@@ -8,7 +8,7 @@ import { Logo, Name, State } from "./components/basics.tsx"
 import { Cluster } from "./components/Cluster.tsx"
 import { TokenForm } from "./components/TokenForm.tsx"
 import * as Format from "./format.ts"
-import type { History } from "./model/history.ts"
+import { clusterOf, type History } from "./model/history.ts"
 
 type PageState =
   | { readonly _tag: "NeedsToken" }
@@ -71,7 +71,14 @@ const Content = ({ feed, staleAge, state }: {
     case "Live":
     case "Stale":
     case "Paused":
-      return <Cluster history={state.history} staleAge={staleAge} measuring={canMeasure ? measuring : undefined} />
+      return (
+        <Cluster
+          key={clusterOf(state.history)}
+          history={state.history}
+          staleAge={staleAge}
+          measuring={canMeasure ? measuring : undefined}
+        />
+      )
   }
 }
 
@@ -85,7 +92,7 @@ export const App = () => {
   const isOutdated = staleAge !== undefined
   const state = stateOf(feed, { isPaused, isOutdated })
   const showsData = "history" in state
-  const cluster = history?.reports.values().next().value?.document.cluster
+  const cluster = history && clusterOf(history)
   const problems = history?.overview.problems.length ?? 0
 
   return (

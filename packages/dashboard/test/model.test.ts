@@ -38,6 +38,13 @@ describe("rates", () => {
     assert.strictEqual(rates!.published.get("t"), 1)
   })
 
+  it("start anew for another cluster, but not after a time without an answer", () => {
+    const shop = [0, 1].map((tick) => overviewOf(counted("a", tick, tick)))
+    const next = (cluster: string) => after(...shop, overviewOf(), overviewOf(counted("a", 3, 0, { cluster })))
+    assert.lengthOf(next("shop").earlierRates, 1)
+    assert.deepStrictEqual(next("chat"), after(overviewOf(counted("a", 3, 0, { cluster: "chat" }))))
+  })
+
   it("takes no rate from a repeated overview", () => {
     assert.isEmpty(after(overviewOf(counted("a", 0, 5)), overviewOf(counted("a", 0, 5))).rates)
   })

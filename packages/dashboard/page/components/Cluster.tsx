@@ -35,7 +35,7 @@ export const Cluster = memo(({ history, measuring, staleAge }: {
       <Events events={eventsOf(history)} at={at} />
       <Propagation measurements={measurementsOf(history)} now={at + (staleAge ?? 0)} measuring={measuring} />
       {hasShards && <Shards groups={groupsOf(history)} span={hasLeases ? 4 : 6} />}
-      {hasLeases && <Leases overview={overview} span={hasShards ? 2 : 6} />}
+      {hasLeases && <Leases overview={overview} hasShards={hasShards} />}
       <Entities history={history} />
       <Topics history={history} />
       <Collections history={history} />

@@ -24,7 +24,7 @@ const Types = ({ history, types }: Props) => {
       <div className="body totals">
         <Figures
           figures={[
-            ["Active", Format.count(all.active)],
+            ["In memory", Format.count(all.active)],
             ["Commit time", optional(all.commitTime, Format.millis) ?? "–"],
             ["Overdue timers or tasks", overdue(all.overdueTimers)],
             ["Refused writes", Format.count(all.refusedWrites)]
@@ -36,7 +36,7 @@ const Types = ({ history, types }: Props) => {
         rows={types.map((type) => ({ type, ...summaryOf(history, [type]) }))}
         columns={[
           { title: "Type", cell: ({ type }) => <Name>{type}</Name> },
-          { title: "Active", className: "number", cell: ({ active }) => Format.count(active) },
+          { title: "In memory", className: "number", cell: ({ active }) => Format.count(active) },
           { title: "Commits/s", className: "number minor", cell: (row) => optional(row.commitRate, Format.decimal) },
           { title: "Commit time", className: "number minor", cell: (row) => optional(row.commitTime, Format.millis) },
           { title: "Overdue timers or tasks", className: "number", cell: (row) => overdue(row.overdueTimers) },
