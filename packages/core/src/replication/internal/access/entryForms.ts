@@ -7,7 +7,7 @@ import { toBinaryString } from "../../../internal/encoding/bytes.ts"
 import * as Cbor from "../../../internal/encoding/cbor.ts"
 import { attempt, type Binary } from "../../../internal/encoding/valueCodec.ts"
 import type { InnerFormat } from "../map/innerFormat.ts"
-import { bytesOf, findLoss, fromJson, isInexactTime, toJson } from "./taggedJson.ts"
+import { bytesOf, digitsOf, findLoss, fromJson, isInexactNumber, isInexactTime, toJson } from "./taggedJson.ts"
 
 export type Bytes = Result.Result<Uint8Array, string>
 
@@ -22,12 +22,27 @@ const asStored = (stored: Uint8Array): object => ({ $stored: Base64.encode(store
 const isStored = (json: unknown): json is { readonly $stored: unknown } =>
   Predicate.hasProperty(json, "$stored") && Object.keys(json).length === 1
 
-/** Returns the strings of a value, with the names of its fields. */
-const stringsIn = (value: unknown): ReadonlyArray<string> => {
-  if (typeof value === "string") return [value]
-  if (Array.isArray(value)) return value.flatMap(stringsIn)
-  return Predicate.isObject(value) && !Predicate.isUint8Array(value) ? Object.entries(value).flatMap(stringsIn) : []
+/** A string of a plain value, or the name of one of its fields. */
+interface Text {
+  /** The elements of an array share a path, because a schema or an edit can move them. */
+  readonly path: string
+  readonly text: string
+  readonly isName: boolean
 }
+
+const textsIn = (value: unknown, path = ""): ReadonlyArray<Text> => {
+  if (typeof value === "string") return [{ path, text: value, isName: false }]
+  if (Array.isArray(value)) return value.flatMap((element) => textsIn(element, `${path}[]`))
+  if (!Predicate.isObject(value) || Predicate.isUint8Array(value)) return []
+  return Object.entries(value).flatMap(([name, field]) => [
+    { path, text: name, isName: true },
+    ...textsIn(field, `${path}["${name}"]`)
+  ])
+}
+
+/** Returns nothing for malformed bytes, which `$stored` can give. */
+export const textsOf = (stored: Uint8Array): ReadonlyArray<Text> =>
+  Result.getOrElse(Result.try(() => textsIn(Cbor.decode(stored))), () => [])
 
 export const makeForm = (inner: InnerFormat | undefined): Form => {
   const read = (json: unknown): Bytes =>
@@ -36,7 +51,7 @@ export const makeForm = (inner: InnerFormat | undefined): Form => {
       const value = fromJson(json)
       if (inner !== undefined) return Result.succeed(Cbor.encode(inner.encode(value)))
       const bytes = Cbor.encode(value)
-      return stringsIn(value).some((text) => /\p{Surrogate}/u.test(text))
+      return textsIn(value).some(({ text }) => /\p{Surrogate}/u.test(text))
         ? Result.fail("a string has half of a surrogate pair, which UTF-8 cannot hold. Write whole characters")
         : Result.succeed(bytes)
     })
@@ -53,23 +68,32 @@ export const makeForm = (inner: InnerFormat | undefined): Form => {
   }
 }
 
-/** Finds a string that the schema would read as another time. For `Schema.DateFromString`, `2030-02-31` is 3 March. */
-export const findChangedTime = <A>(codec: Binary<A>, bytes: Uint8Array): string | undefined => {
-  const stringsOf = (stored: Uint8Array): ReadonlyArray<string> =>
-    Result.getOrElse(Result.try(() => stringsIn(Cbor.decode(stored))), () => [])
-  const given = stringsOf(bytes).filter(isInexactTime)
+/** Is the same for two spellings of a long number, such as `01234567890123456789` and `1234567890123456789`. */
+const identityOf = ({ path, text }: Text): string => `${path} ${isInexactNumber(text) ? digitsOf(text) : text}`
+
+/**
+ * Finds a string that the schema would read as another time or number. For `Schema.DateFromString`, `2030-02-31` is 3 March,
+ * and `Schema.FiniteFromString` rounds a long ID. A field that the schema does not know is not read, and so does not change.
+ */
+export const findChange = <A>(codec: Binary<A>, bytes: Uint8Array): string | undefined => {
+  const given = textsOf(bytes).filter(({ text }) => isInexactTime(text) || isInexactNumber(text))
   if (given.length === 0) return undefined
-  const stored = Result.flatMap(codec.decode(bytes), codec.encode)
-  const kept = Result.isSuccess(stored) ? stringsOf(stored.success) : given
-  const changed = given.find((time) => !kept.includes(time))
-  return changed &&
-    `the schema would change ${changed.slice(0, 40)}. Write a time that exists, with at most milliseconds`
+  const stored = Result.match(Result.flatMap(codec.decode(bytes), codec.encode), {
+    onSuccess: textsOf,
+    onFailure: () => given
+  })
+  const knownPaths = new Set(stored.map(({ path }) => path))
+  const kept = new Set(stored.map(identityOf))
+  const changed = given.find((one) => knownPaths.has(one.path) && !kept.has(identityOf(one)))?.text
+  if (changed === undefined) return undefined
+  const remedy = isInexactTime(changed) ? "Write a time that exists, with at most milliseconds" : "Round it"
+  return `the schema would change ${changed.slice(0, 40)}. ${remedy}`
 }
 
 /** Passes bytes through a schema, which gives the bytes that the application would store. */
 export const normalize = <A>(codec: Binary<A>, bytes: Uint8Array): Bytes =>
   Result.flatMap(Result.flatMap(codec.decode(bytes), codec.encode), (stored) => {
-    const problem = findChangedTime(codec, bytes)
+    const problem = findChange(codec, bytes)
     return problem === undefined ? Result.succeed(stored) : Result.fail(problem)
   })
 

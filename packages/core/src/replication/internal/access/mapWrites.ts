@@ -5,12 +5,11 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { toBinaryString } from "../../../internal/encoding/bytes.ts"
-import * as Cbor from "../../../internal/encoding/cbor.ts"
 import { binary } from "../../../internal/encoding/valueCodec.ts"
 import { expectationOf, finite } from "../map/writer.ts"
 import type { Write } from "../model.ts"
 import { type Handled, orRefuse, refuse, type Refused, type Send } from "./access.ts"
-import { findChangedTime, firstAccepted, looksLikeJson, normalize, readingsOf } from "./entryForms.ts"
+import { findChange, firstAccepted, looksLikeJson, normalize, readingsOf, textsOf } from "./entryForms.ts"
 import { type KeyPrefix, readPrefix } from "./keyPrefix.ts"
 import { type MapLines, orRefuseBytes, type Parts } from "./mapLines.ts"
 import {
@@ -40,15 +39,9 @@ const maxTimeToLive = 3650 * 24 * 3600 * 1000
 
 const bad = (problem: string): Plan => ({ _tag: "Bad", problem })
 
-/** Returns the paths of all fields of a plain value. The elements of an array share a path, because an edit can move them. */
-const fieldsOf = (plain: unknown, path = ""): ReadonlyArray<string> => {
-  if (Array.isArray(plain)) return plain.flatMap((element) => fieldsOf(element, `${path}[]`))
-  if (typeof plain !== "object" || plain === null || plain instanceof Uint8Array) return []
-  return Object.entries(plain).flatMap(([name, value]) => {
-    const field = `${path}[${JSON.stringify(name)}]`
-    return [field, ...fieldsOf(value, field)]
-  })
-}
+/** Returns the paths of all fields of a stored value. */
+const fieldsOf = (stored: Uint8Array): ReadonlyArray<string> =>
+  textsOf(stored).filter(({ isName }) => isName).map(({ path, text }) => `${path}["${text}"]`)
 
 const summarize = (plans: ReadonlyArray<Plan>): Outcome => {
   const lines = plans.flatMap((plan, index) => "outcome" in plan ? [{ ...plan.outcome, index }] : [])
@@ -128,8 +121,8 @@ export const makeMapWrites = Effect.fnUntraced(function*<K, V>(
       normalize(binary(schemas.value, { onExcessProperty: "error" }), given),
       () =>
         Result.flatMap(normalize(values, given), (normalized) => {
-          const known = new Set([normalized, former].flatMap((bytes) => bytes ? fieldsOf(Cbor.decode(bytes)) : []))
-          const unknown = fieldsOf(Cbor.decode(given)).find((field) => !known.has(field))
+          const known = new Set([normalized, former].flatMap((bytes) => bytes ? fieldsOf(bytes) : []))
+          const unknown = fieldsOf(given).find((field) => !known.has(field))
           return unknown === undefined ? Result.succeed(given) : Result.fail(`the schema has no field ${unknown}`)
         })
     )
@@ -213,7 +206,7 @@ export const makeMapWrites = Effect.fnUntraced(function*<K, V>(
     const value = valueForm.fromJson(line.value)
     if (Result.isFailure(value)) return bad(`the value is invalid: ${value.failure}`)
     const problem = yield* findValueProblem(value.success)
-    const refusal = isChecked ? problem ?? findChangedTime(values, value.success) : undefined
+    const refusal = isChecked ? problem ?? findChange(values, value.success) : undefined
     if (refusal !== undefined) return bad(`the value is invalid: ${refusal}`)
     const timeToLive = timeToLiveOf(line)
     if (Result.isFailure(timeToLive)) return bad(timeToLive.failure)

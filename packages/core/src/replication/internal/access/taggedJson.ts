@@ -69,7 +69,11 @@ const maxLevels = 2000
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|\d[\d.eE+-]*|[[\]{}]/g
 
 /** Returns the significant digits of a number. They are the same for `1.50`, `15e-1` and `0.015e2`. */
-const digitsOf = (number: string): string => /[1-9](\d*[1-9])?/.exec(number.replace(/\.|e.*/gi, ""))?.[0] ?? ""
+export const digitsOf = (number: string): string => /[1-9](\d*[1-9])?/.exec(number.replace(/\.|e.*/gi, ""))?.[0] ?? ""
+
+/** Whether text is a decimal number that a `number` would change. */
+export const isInexactNumber = (text: string): boolean =>
+  /^[\s\d.e+-]+$/i.test(text) && !Number.isNaN(Number(text)) && digitsOf(text) !== digitsOf(String(Number(text)))
 
 /** Returns why valid JSON cannot be stored as it is written. A number passes if an export would print the same value. */
 export const findLoss = (json: string): string | undefined => {
@@ -77,7 +81,7 @@ export const findLoss = (json: string): string | undefined => {
   for (const token of json.match(tokens) ?? []) {
     if (token === "[" || token === "{") level++
     else if (token === "]" || token === "}") level--
-    else if (!token.startsWith(`"`) && digitsOf(token) !== digitsOf(String(Number(token)))) {
+    else if (isInexactNumber(token)) {
       return `the number ${token.slice(0, 40)} cannot be stored exactly, and would become ${Number(token)}. `
         + `Round it, or write a string in double quotes, or {"$bigint":"…"}, if the schema takes that`
     }

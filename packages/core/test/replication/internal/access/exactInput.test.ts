@@ -37,6 +37,23 @@ describe("a number", () => {
     (text) => assert.deepStrictEqual(parseJson(text), Result.succeed(JSON.parse(text)))
   )
 
+  it.each(["1234567890123456789", "-9007199254740993", "1e-400", "0.1234567890123456789"])(
+    "%s in a string is refused if the schema would round it",
+    (text) => {
+      const account = Schema.Struct({ note: Schema.String, id: Schema.FiniteFromString })
+      expect(problemOf(store(Schema.FiniteFromString, text))).toContain("cannot be stored exactly")
+      expect(problemOf(store(Schema.FiniteFromString, `"${text}"`))).toContain(`would change ${text}`)
+      expect(problemOf(store(account, `{"note":"${text}","id":"${text}"}`))).toContain(`would change ${text}`)
+    }
+  )
+
+  it("in a string passes if the schema changes only its spelling", () => {
+    assert.deepStrictEqual(store(Schema.FiniteFromString, `"1.50"`), Result.succeed("1.5"))
+    const long = "1234567890123456789"
+    assert.deepStrictEqual(store(Schema.BigIntFromString, `"0${long}"`), Result.succeed(long))
+    assert.strictEqual(problemOf(store(Schema.BigDecimalFromString, `"0.${long}0"`)), "accepted")
+  })
+
   it.effect("passes if an export prints it", () =>
     Effect.gen(function*() {
       const bytes = yield* Effect.replicateEffect(Random.nextIntBetween(0, 255), 16_000)
@@ -75,6 +92,7 @@ describe("a time", () => {
     const schema = Schema.Struct({ note: Schema.String, until: Schema.DateFromString })
     const text = `{"note":"2030-02-30","until":"2030-02-31"}`
     expect(problemOf(store(schema, text))).toContain("would change 2030-02-31")
+    expect(problemOf(store(schema, text.replace("02-30", "02-31")))).toContain("would change 2030-02-31")
   })
 })
 

@@ -25,11 +25,11 @@ const open = Effect.fnUntraced(
         )
       })
 
-    const restore = (entries: ReadonlyArray<readonly [unknown, unknown]>) => {
+    const restore = (entries: ReadonlyArray<readonly [unknown, unknown]>, { isBackup } = { isBackup: true }) => {
       const lines = entries.map(([key, value]) => ({ map: name, key, value }))
       const flags = {
         isCheck: false,
-        isBackup: true,
+        isBackup,
         ifAbsent: false,
         overwriteUnreadable: false,
         allowUnreadable: false
@@ -150,6 +150,29 @@ describe("an export", () => {
         assert.deepStrictEqual(parts, ["a", "b", "c"].map((key) => [{ map: name, key, value: large, expiresAt: null }]))
       })
   )
+})
+
+describe("an import of an export", () => {
+  it.simulation(
+    "keeps an unknown field, even if it has a time or a number that a schema could change",
+    alone,
+    (sim) =>
+      Effect.gen(function*() {
+        const { restore, set } = yield* open(sim, Schema.String, Schema.Struct({ why: Schema.String }))
+        const value = { why: "a", at: "2030-01-01T00:00:00.123456Z", id: "1234567890123456789" }
+        assert.deepStrictEqual(yield* restore([["a", value]], { isBackup: false }), [])
+        assert.deepStrictEqual(yield* set(JSON.stringify({ ...value, why: "b" })), { ...value, why: "b" })
+      })
+  )
+
+  it.simulation("refuses a key or a value that the schema would round", alone, (sim) =>
+    Effect.gen(function*() {
+      const { map, restore } = yield* open(sim, Schema.FiniteFromString, Schema.FiniteFromString)
+      const long = "1234567890123456789"
+      assert.include(String(yield* restore([[long, "1"]], { isBackup: false })), `would change ${long}`)
+      assert.include(String(yield* restore([["1", long]], { isBackup: false })), `would change ${long}`)
+      assert.strictEqual(yield* map.size, 0)
+    }))
 })
 
 describe("set", () => {
