@@ -31,8 +31,8 @@ export interface KeyPrefix {
 type Tuple = ReadonlyArray<unknown>
 
 const readTuples = (text: string, value: Result.Result<unknown, string>): ReadonlyArray<Tuple> => {
-  // A shell removes the inner quotes of `'["acme"]'`, and the rest must not pass for a string.
-  const bare = looksLikeJson(text) ? [] : [[text]]
+  // ssh turns `'["acme"]'` into `[acme]`, and cmd.exe into `'[acme]'`. Neither must pass for a string.
+  const bare = looksLikeJson(text.replace(/^'/, "")) ? [] : [[text]]
   if (Result.isFailure(value)) return bare
   return Array.isArray(value.success) ? [value.success] : [[value.success], ...bare]
 }

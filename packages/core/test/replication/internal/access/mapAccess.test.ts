@@ -74,6 +74,7 @@ describe("a prefix", () => {
 
   const impossible: ReadonlyArray<readonly [Schema.Codec<unknown, unknown>, string, string]> = [
     [Pair, "[acme]", "not valid JSON"],
+    [Pair, "'[acme]'", "not valid JSON"],
     [Pair, `["acme"`, "not valid JSON"],
     [Pair, `"acme`, "not valid JSON"],
     [Pair, "[42]", "no key can have this prefix"],
