@@ -8,11 +8,12 @@ import type { Replication } from "@effect-gossip/core/Replication"
 import { Status } from "@effect-gossip/core/Status"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Http from "node:http"
 import { text } from "node:stream/consumers"
 
-const decodeRequest = Schema.decodeEffect(Schema.fromJsonString(DataRequests.Request))
+const decodeRequest = Schema.decodeOption(Schema.fromJsonString(DataRequests.Request))
 
 const refused = (problem: string): DataRequests.Ending => ({ ending: "Refused", problem })
 
@@ -24,7 +25,8 @@ const answerRequest = Effect.fnUntraced(function*(incoming: Http.IncomingMessage
 
   const ending = yield* Effect.gen(
     function*(): Effect.fn.Return<DataRequests.Ending, { readonly message: string }, Replication> {
-      const request = yield* decodeRequest(yield* Effect.promise(() => text(incoming)))
+      const request = Option.getOrUndefined(decodeRequest(yield* Effect.promise(() => text(incoming))))
+      if (request === undefined) return refused("the command is of another release. Use that of the node's release")
       if (request._tag === "List") {
         for (const access of yield* listAccesses()) yield* access(request, send)
         return { ending: "Done", outcome: DataRequests.nothing }
