@@ -2,6 +2,7 @@
  * Prints the results and errors of the commands, as text or as JSON. This module escapes all strings of a value before
  * a view (see `../README.md`) gets it, so text from a node cannot control the terminal.
  */
+import type { CliError } from "effect/cli/CliError"
 import * as CliOutput from "effect/cli/CliOutput"
 import * as Flag from "effect/cli/Flag"
 import * as GlobalFlag from "effect/cli/GlobalFlag"
@@ -46,6 +47,12 @@ export const reportFailure = <A, R>(command: Effect.Effect<A, Failure, R>) =>
     ({ error, remedy }) => error === undefined ? Effect.void : note({ error, ...remedy && { remedy } }, showFailure)
   )
 
+/** The other commands of `map` begin with the name of the map, so `map import NAME FILE` is a likely mistake. */
+const remedyFor = (command: string, errors: ReadonlyArray<CliError>): string =>
+  command.endsWith(" map import") && errors.some(({ _tag }) => _tag === "UnexpectedArgument")
+    ? `The import takes one file, whose lines name their maps. For one map, run "${command} FILE --map NAME".`
+    : `Run "${command} --help".`
+
 /** If the arguments are wrong, prints only the errors and a hint, instead of the whole help text. */
 export const layerPresenter = CliOutput.layerPresenter({
   present: (event) => {
@@ -53,7 +60,7 @@ export const layerPresenter = CliOutput.layerPresenter({
     return TerminalCapabilities.use(({ canColor }) => {
       const { paint } = Layout.screen(Infinity, canColor)
       const errors = event.errors.map(({ message }) => `${paint("red", "✗")} ${message.replace(/\s+/g, " ")}`)
-      const hint = `  ${paint("cyan", "→")} Run "${event.commandPath.join(" ")} --help".`
+      const hint = `  ${paint("cyan", "→")} ${remedyFor(event.commandPath.join(" "), event.errors)}`
       return Console.error([...errors, hint].join("\n"))
     })
   }

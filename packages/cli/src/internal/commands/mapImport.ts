@@ -2,7 +2,6 @@
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import * as Param from "effect/cli/Param"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as DataFile from "../data/dataFile.ts"
@@ -119,8 +118,6 @@ export const mapImport = Command.make(
   "import",
   {
     file: Argument.String("file").pipe(Argument.withDescription("An export or a backup, or - for standard input")),
-    // The other commands begin with the name of the map, so `import NAME FILE` is a likely mistake.
-    secondFile: Argument.optional(Param.withHidden(Argument.String("second-file"))),
     maps: Flag.String("map").pipe(Flag.withDescription("Import only this map or CRDT. Repeatable"), Flag.atLeast(0)),
     skips: Flag.String("skip").pipe(Flag.withDescription("Leave out this map or CRDT. Repeatable"), Flag.atLeast(0)),
     prefix: prefixFlag,
@@ -135,11 +132,7 @@ export const mapImport = Command.make(
     ...LocalNodes.flags
   },
   Effect.fnUntraced(
-    function*({ file, isDryRun, prints, secondFile, ...options }) {
-      if (Option.isSome(secondFile)) {
-        const form = `effect-gossip map import ${secondFile.value} --map ${file}`
-        return yield* usage("The import takes one file, whose lines name their maps.", `For one map, run "${form}".`)
-      }
+    function*({ file, isDryRun, prints, ...options }) {
       if (prints && !isDryRun) return yield* usage("--print needs --dry-run.", "Add --dry-run.")
       const path = yield* DataFile.makeRereadable(file)
       const cluster = yield* LocalNodes.findCluster(options)

@@ -41,12 +41,16 @@ describe("map import", { timeout: 120_000 }, () => {
     expectFailure(await run("map", "import", "all", "--prefix", `["acme"]`), "Add --map")
     expectFailure(await run("map", "import", "all", "--map", "Routes", "--prefix", "[acme]"), "not valid JSON")
     expectFailure(await run("map", "import", "own"), "--map")
-    expectFailure(await run("map", "import", "Bans", "all"), "map import all --map Bans")
+    expectFailure(await run("map", "import", "Bans", "all"), "map import FILE --map NAME")
     expect(await succeed("map", "export", "Bans")).toBe("")
 
     await succeed("map", "import", "all", "--map", "Routes", "--prefix", `["acme"]`, "--skip", "Small")
     expectFailure(await run("map", "delete", "Routes", "--prefix", "[acme]", "--yes"), "not valid JSON")
     expect(parseLines(await succeed("map", "export", "Routes"))).toEqual([route("acme")])
+  })
+
+  it("has one argument in its help", async () => {
+    expect(await makeMachine(program).succeed("map", "import", "--help")).toMatch(/map import \[flags\] <file>\n/)
   })
 
   it("prints the lines that it would write, as an export", async () => {
