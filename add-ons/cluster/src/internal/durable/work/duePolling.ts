@@ -9,9 +9,11 @@ import type { Clock } from "effect/Clock"
 import type { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
 import type { Due, DueQuery, EntityStore } from "../../../EntityStore.ts"
+import { typeOf } from "../../names.ts"
 import { type LocalRunner, otherShards } from "../../shards/currentRunner.ts"
 import { makeWarnOnFailure } from "../../warnOnFailure.ts"
 import type * as Crashes from "./crashes.ts"
+import type { TaskPlaces } from "./taskPlaces.ts"
 
 // All times in this file are in milliseconds.
 
@@ -45,6 +47,7 @@ export interface Settings {
 export interface PolledType {
   /** The entities that wait for their wake-up, by key. */
   readonly scheduled: ReadonlyMap<string, unknown>
+  readonly taskPlaces: TaskPlaces
   /** Whether this type is reading a backlog from the store, page by page. The regular poll skips the type meanwhile. */
   isReadingBacklog: boolean
 }
@@ -79,7 +82,7 @@ export const make = ({ clock, crashes, runFork, runner, schedule, settings, shar
   const readPage = Effect.fnUntraced(function*(query: DueQuery) {
     const page = yield* warnIfPollFails(Effect.timeout(store.due(query), queryTimeout))
     for (const { key, wake } of page) {
-      schedule(key, roundTime(wake))
+      schedule(key, roundTime(types.get(typeOf(key))?.taskPlaces.wakeTimeOf(key, wake) ?? wake))
     }
     return page.length < pageSize ? undefined : page.at(-1)
   })
@@ -115,6 +118,11 @@ export const make = ({ clock, crashes, runFork, runner, schedule, settings, shar
     }
   })
 
+  /** Another owner of the shard, or a write with an unknown result, may have given a timer to a waiting entity. */
+  const forgetTimers = (): void => {
+    for (const { taskPlaces } of types.values()) taskPlaces.forgetTimers()
+  }
+
   /** The start of the last regular poll. Without this time, the next check polls at once. */
   let polledAt: number | undefined
   let knownShards = new Set<string>()
@@ -124,6 +132,7 @@ export const make = ({ clock, crashes, runFork, runner, schedule, settings, shar
     const startedAt = monotonicMillis(clock)
     const isDue = polledAt === undefined || startedAt - polledAt >= pollInterval
     const hasNewShard = hosted.some((shard) => !knownShards.has(shard))
+    if (hasNewShard) forgetTimers()
     if (isDue || hasNewShard) {
       yield* poll(runner === undefined ? "All" : { hosted }, now() + horizon)
       polledAt = startedAt
@@ -141,6 +150,7 @@ export const make = ({ clock, crashes, runFork, runner, schedule, settings, shar
   })
 
   const sweep = Effect.gen(function*() {
+    forgetTimers()
     // Look for overdue timers even if the cleanup fails.
     yield* Effect.exit(warnIfCleanupFails(cleanUp))
     const hostsAnyShard = runner !== undefined && runner.hostableShards.some(sharding.hasShardId)

@@ -63,7 +63,8 @@ const start = Effect.fnUntraced(function*({ areSuspects, count, onTask = Effect.
   const wakeups = {
     crashes: Crashes.make(clock, { hasShards: false }),
     failing,
-    schedule: () => {},
+    scheduleNext: () => {},
+    taskPlacesOf: () => undefined,
     register: () => Effect.void
   }
   const handlers = { state, onTimer: () => onTimer(state), onTask: () => onTask }

@@ -3,6 +3,7 @@ import { Effect, Latch, Layer, Schema } from "effect"
 import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
+import { EntityStore } from "../../../../src/EntityStore.ts"
 import { inCluster } from "../cluster.ts"
 import { boxes } from "../scripts.ts"
 
@@ -30,6 +31,17 @@ const makeHooks = () => {
   return { seen, gate, layer: Layer.merge(boxes(), hooks) }
 }
 
+/** Stores entities with one due task each, as a restart finds them. */
+const plant = Effect.fnUntraced(function*(count: number) {
+  const timers = [{ id: "t", at: 0, failures: 0, isTask: true, payload: { version: 1, data: null } }]
+  const value = JSON.stringify({ state: null, timers, history: { epoch: "", last: 0, trimmed: 0, deleted: 0 } })
+  const row = { owner: "test", version: 1, value, calls: "[]", isEmpty: false, expires: 2 ** 50, shard: "default:1" }
+  const keys = Array.from({ length: count }, (_, index) => `Hook/${index}`)
+  const store = yield* EntityStore
+  yield* store.claim(keys.map((key) => ({ key, type: "Hook", keepFor: 1000 })), "test")
+  yield* store.write(keys.map((key) => ({ ...row, key, wake: 0, events: [], trim: 0, trimmed: 0, receipts: [] })))
+})
+
 const oneShard = { nodes: 1, shardingConfig: { shardsPerGroup: 1 } }
 
 describe("tasks that hang", () => {
@@ -47,6 +59,34 @@ describe("tasks that hang", () => {
         for (const id of ["dead-0", "healthy"]) yield* sim.on(owner, hook(id).Arm({ after: 1000 }))
         yield* sim.advance("1200 millis")
         assert.deepStrictEqual([seen.started, seen.fired], [35 * 60, ["dead-0", "healthy"]])
+      }),
+      oneShard
+    )
+  })
+
+  it("delay no timer, also as a backlog beyond the limit of entities", () => {
+    const { gate, layer, seen } = makeHooks()
+    inCluster(
+      layer,
+      Effect.fnUntraced(function*({ owner, sim }) {
+        const hook = yield* sim.on(owner, Hook.client)
+        yield* sim.on(owner, plant(4200))
+        yield* sim.advance("6 seconds")
+        assert.deepStrictEqual([seen.started, seen.inMemory], [2048, 2048])
+
+        // The tasks of "0" are running, and those of "999" are waiting. Only a poll finds the later timers.
+        const ids = ["0", "999", "healthy"]
+        for (const after of [1000, 20_000]) {
+          const loadsBefore = seen.loads
+          for (const id of ids) yield* sim.on(owner, hook(id).Arm({ after }))
+          yield* sim.advance(after + 200)
+          assert.sameMembers(seen.fired.splice(0), ids)
+          assert.isAtMost(seen.loads - loadsBefore, 4)
+        }
+
+        yield* sim.on(owner, gate.open)
+        yield* sim.advance("1 second")
+        assert.strictEqual(seen.started, 4200)
       }),
       oneShard
     )

@@ -156,9 +156,9 @@ describe("timers and tasks that hang", () => {
 it.effect("a test has no poll, so its schedule takes any number of entities", () =>
   Effect.gen(function*() {
     let woken = 0
-    const { register, schedule } = yield* Wakeups.make(yield* makeMemory, {} as Sharding.Sharding["Service"])
+    const { register, scheduleNext } = yield* Wakeups.make(yield* makeMemory, {} as Sharding.Sharding["Service"])
     yield* register("Box", () => Effect.sync(() => void woken++))
-    for (let id = 0; id < 20_001; id++) schedule(`Box/${id}`, 0)
+    for (let id = 0; id < 20_001; id++) scheduleNext(`Box/${id}`, { timer: 0, task: Infinity })
     yield* Effect.replicateEffect(Effect.yieldNow, 5000, { discard: true })
     assert.strictEqual(woken, 20_001)
   }))
