@@ -1,5 +1,6 @@
 /** The next holder of a lock sees the writes that the former holders have made to maps and CRDTs. */
 import { Crdt, type Gossip, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
+import { Status } from "@effect-gossip/core/Status"
 import { Lease } from "@effect-gossip/lease"
 import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault, type Simulation } from "@effect-gossip/testkit"
@@ -39,6 +40,11 @@ const compete = <R, E>(
   Effect.forEach(nodes, (name) => sim.on(name, Effect.replicateEffect(work, times)), { concurrency: "unbounded" }).pipe(
     Effect.map((results) => results.flat().sort((a, b) => a - b))
   )
+
+const blockedLocks = Effect.map(
+  Status.use(({ get }) => get),
+  ({ problems }) => problems.filter(({ kind }) => kind === "LockBlocked").map(({ about, nodes }) => ({ about, nodes }))
+)
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
@@ -260,8 +266,10 @@ describe("in a partition", () => {
           lines.join("\n"),
           /the lease stock waits for the writes that its former holder n0 has made to Shop/
         )
+        assert.deepStrictEqual(yield* sim.on("n2", blockedLocks), [{ about: "stock", nodes: ["n0"] }])
         yield* sim.heal
         assert.strictEqual(yield* Fiber.join(cutOff), 3)
+        assert.isEmpty(yield* sim.on("n2", blockedLocks))
       })
   )
 
@@ -398,4 +406,56 @@ describe("a lock inside the same lock", () => {
         assert.match(lines.join("\n"), /the lock stock is taken inside the same lock/)
       })
   )
+})
+
+describe("a lock whose store is away at its release", () => {
+  const options = { nodes: 3, layer: Layer.merge(layer, Tickets.layer) }
+  const count = Tickets.use((tickets) => tickets.update((state, writer) => Crdt.GCounter.increment(state, writer)))
+  const works = {
+    "a map": sell,
+    "a CRDT": count,
+    "a map in an inner lock": Effect.ignore(Lease.withLease("inner", Effect.delay(sell, "400 millis"))),
+    nothing: sold
+  }
+
+  /** Returns `Success`, or the reason of the failure. The outage begins while the work runs. */
+  const lockThroughOutage = Effect.fnUntraced(function*<E>(
+    sim: Simulation.Simulation<Layer.Success<typeof options.layer>>,
+    work: Effect.Effect<unknown, E, Layer.Success<typeof options.layer>>,
+    outage: number
+  ) {
+    yield* sim.advance("3 seconds")
+    const lock = Lease.withLease("stock", Effect.andThen(Effect.orDie(work), Effect.sleep("400 millis")))
+    const ending = Effect.match(lock, { onSuccess: () => "Success", onFailure: ({ reason }) => reason._tag })
+    const holder = yield* Effect.forkChild(sim.on("n0", ending))
+    yield* sim.advance(work === works["a map in an inner lock"] ? 600 : 200)
+    yield* sim.inject(Fault.storeOutage({ group: ["n0"], for: outage }))
+    return yield* Fiber.join(holder)
+  })
+
+  for (const [title, work] of Object.entries(works)) {
+    const expected = title === "nothing" ? "Success" : "LeaseLost"
+    it.simulation(`ends with ${expected} if it has written ${title}`, options, (sim) =>
+      Effect.gen(function*() {
+        assert.strictEqual(yield* lockThroughOutage<Error>(sim, work, 5000), expected)
+      }))
+  }
+
+  it.simulation("succeeds if the store returns while the lease lasts", options, (sim) =>
+    Effect.gen(function*() {
+      assert.strictEqual(yield* lockThroughOutage(sim, sell, 1000), "Success")
+    }))
+
+  it.simulation("does not succeed if its node stops meanwhile", options, (sim) =>
+    Effect.gen(function*() {
+      const endings: Array<string> = []
+      const lock = Lease.withLease("stock", Effect.delay(sell, "400 millis"))
+      yield* sim.advance("3 seconds")
+      yield* sim.on("n0", Effect.forkDetach(Effect.map(Effect.exit(lock), ({ _tag }) => endings.push(_tag))))
+      yield* sim.advance(200)
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"], for: "1 minute" }))
+      yield* sim.advance(300)
+      yield* sim.stop("n0")
+      assert.deepStrictEqual(endings, ["Failure"])
+    }))
 })

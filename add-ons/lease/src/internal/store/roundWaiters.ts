@@ -13,7 +13,7 @@ import type { SessionLeases } from "./sessionLeases.ts"
 
 /** How a round has ended. `Failed` means that the store has failed, or that the client has closed. */
 export type RoundResult =
-  | { readonly _tag: "Updated"; readonly table: LeaseTable }
+  | { readonly _tag: "Updated"; readonly table: LeaseTable; readonly hasRoomForMarks: boolean }
   | { readonly _tag: "Failed" }
 
 export class RoundWaiters {
