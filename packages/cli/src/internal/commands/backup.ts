@@ -8,7 +8,7 @@ import type { Scope } from "effect/Scope"
 import { randomUUID } from "node:crypto"
 import { existsSync, promises as Fs } from "node:fs"
 import { dirname } from "node:path"
-import { findDead, findDetached, findServingCluster } from "../data/backupSources.ts"
+import { awaitRepairs, findDead, findDetached, findServingCluster } from "../data/backupSources.ts"
 import { backupVersion, type Footer, type Header } from "../data/dataFile.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
@@ -89,7 +89,7 @@ export const backup = Command.make(
   Effect.fnUntraced(
     function*({ file, ...flags }) {
       const sink = file === "-" ? standardOutput : yield* openFile(file)
-      const cluster = yield* findServingCluster(flags)
+      const { ahead, cluster } = yield* awaitRepairs(findServingCluster(flags), flags.timeout * 1000)
       const names = LocalNodes.allNames(cluster)
       const [first] = yield* Effect.forEach(names, (name) => LocalNodes.nodeWith(cluster, name))
       if (first === undefined) return yield* problem("The members have no map.", "Wait until a node is ready.")
@@ -117,8 +117,8 @@ export const backup = Command.make(
       yield* sink.complete
 
       const dead = findDead(cluster.overview)
-      const detached = findDetached(cluster.overview, [...new Set(sources)])
-      const summary = { count, names, deadMembers: [...dead, ...detached] }
+      const detached = [...findDetached(cluster.overview, [...new Set(sources)]), ...ahead]
+      const summary = { count, names, deadMembers: [...new Set([...dead, ...detached])] }
       const kind = detached.length === 0 ? "dead" : "dead, starting, stopping or separated"
       yield* (file === "-" ? Output.note : Output.print)(summary, ({ count, deadMembers, names }, { paint }) => {
         const saved = `${paint("green", "✓")} Saved ${entries(count)} of ${listNames(names, 10)}.`

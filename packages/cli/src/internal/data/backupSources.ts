@@ -1,5 +1,6 @@
 /** Chooses the nodes from which a backup reads, and finds the members whose data it may lack. */
 import type * as Overview from "@effect-gossip/core/Overview"
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type { Failure } from "../failure.ts"
@@ -58,6 +59,37 @@ export const findServingCluster = Effect.fnUntraced(
     return { ...cluster, localNodes, members }
   }
 )
+
+/** Returns the members whose copy of a map differs, if the node that would send this map is still repairing its own. */
+const findAhead = (cluster: LocalNodes.Cluster, name: string): Effect.Effect<ReadonlyArray<string>, Failure> =>
+  Effect.map(LocalNodes.nodeWith(cluster, name), (node) => {
+    const { digest, lag = 0 } = node.copies.get(name)!
+    const differs = (copy: LocalNodes.Copy | undefined): boolean => copy?.isSynced === true && copy.digest !== digest
+    return lag === 0 ? [] : cluster.members.filter(({ copies }) => differs(copies.get(name))).map(({ name }) => name)
+  })
+
+/**
+ * After a partition or a stall, a node is live again before it has the writes that became stable without it. So this repeats
+ * `find` until each map has been seen caught up once. After `timeout` milliseconds, it returns the members that are still ahead.
+ */
+export const awaitRepairs = Effect.fnUntraced(function*(
+  find: Effect.Effect<LocalNodes.Cluster, Failure>,
+  timeout: number
+): Effect.fn.Return<{ readonly cluster: LocalNodes.Cluster; readonly ahead: ReadonlyArray<string> }, Failure> {
+  const deadline = (yield* Clock.currentTimeMillis) + timeout
+  const caughtUp = new Set<string>()
+  while (true) {
+    const cluster = yield* find
+    const ahead: Array<string> = []
+    for (const name of LocalNodes.allNames(cluster).filter((name) => !caughtUp.has(name))) {
+      const members = yield* findAhead(cluster, name)
+      if (members.length === 0) caughtUp.add(name)
+      ahead.push(...members)
+    }
+    if (ahead.length === 0 || (yield* Clock.currentTimeMillis) >= deadline) return { cluster, ahead }
+    yield* Effect.sleep("200 millis")
+  }
+})
 
 /** Returns the members that `doctor` reports as dead, and those that it calls unresponsive after their death. */
 export const findDead = ({ problems, unresponsive }: Overview.Document): ReadonlyArray<string> => [
