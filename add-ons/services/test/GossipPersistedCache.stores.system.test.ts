@@ -5,6 +5,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Cache, Cause, Effect, Exit, Fiber, Layer } from "effect"
 import { KeyValueStore, Persistence } from "effect/persistence"
+import { logTo } from "../../../packages/core/test/support/logs.ts"
 import { Database, get, Price, Prices, SharedDatabase } from "./prices.ts"
 
 const app = (
@@ -116,3 +117,18 @@ for (const [title, read] of Object.entries(servers)) {
       })
   )
 }
+
+it.simulation("a cache says that it clears its store, unless it has the option", {
+  nodes: 1,
+  layer: SharedDatabase,
+  minimumLogLevel: "Info"
+}, (sim) =>
+  Effect.gen(function*() {
+    const linesOf = Effect.fnUntraced(function*(options: GossipPersistedCache.Options) {
+      const lines: Array<string> = []
+      yield* sim.on("n0", Effect.scoped(Effect.provide(Prices.make(options), [Persistence.layerMemory, logTo(lines)])))
+      return lines.filter((line) => line.includes("clears its store"))
+    })
+    assert.match((yield* linesOf({})).join(), /store: "shared"/)
+    assert.isEmpty(yield* linesOf({ store: "local" }))
+  }))

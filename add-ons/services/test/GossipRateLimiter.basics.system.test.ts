@@ -238,3 +238,20 @@ it("the last line of the log claims no handoff if the rate limits could not be h
       assert.strictEqual(lines.at(-1), "Info this node has stopped")
     })
   ))
+
+for (const algorithm of algorithms) {
+  it.simulation(
+    `${algorithm}: a named limit keeps its one count through a deploy`,
+    { nodes: 2, layer },
+    (sim) =>
+      Effect.gen(function*() {
+        const key = GossipRateLimiter.namedKey("daily", "ada")
+        const take = (hours: number) =>
+          sim.on(sim.running()[0]!, burst(3, { algorithm, key, limit: 5, window: Duration.hours(hours) }))
+        yield* sim.advance("3 seconds")
+        const before = yield* take(10)
+        yield* sim.perform(Operation.rollingDeploy())
+        assert.deepStrictEqual([before, yield* take(11), yield* take(12)], [3, 2, 0])
+      })
+  )
+}
