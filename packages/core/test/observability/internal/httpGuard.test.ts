@@ -5,6 +5,7 @@ import { HttpServer } from "effect/http/HttpServer"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import * as NetAddress from "effect/net/NetAddress"
+import { onTestFinished, vi } from "vitest"
 import { LocalMachine } from "../../../src/node/localMachine.ts"
 import * as GossipHttp from "../../../src/observability/GossipHttp.ts"
 
@@ -75,7 +76,20 @@ describe("GossipHttp.makeGuard", () => {
       }).pipe(Effect.provide(ConfigProvider.layer(ConfigProvider.fromEnv({ env }))))
   )
 
-  it.effect("loopback needs a token without NODE_ENV too, if other machines can reach the node", () =>
+  it.effect("without NODE_ENV, loopback needs a token unless the server is dedicated", () =>
+    Effect.gen(function*() {
+      vi.stubEnv("NODE_ENV", undefined)
+      onTestFinished(() => {
+        vi.unstubAllEnvs()
+      })
+      assert.deepStrictEqual(yield* ask(loopback, {}), [403, 403])
+      assert.deepStrictEqual(yield* ask(loopback, { token }, bearer), [200, 200])
+      assert.deepStrictEqual(yield* ask(loopback, { dedicated: true }), [200, 403])
+      vi.stubEnv("NODE_ENV", "development")
+      assert.deepStrictEqual(yield* ask(loopback, {}), [200, 403])
+    }).pipe(Effect.provide(ConfigProvider.layer(ConfigProvider.fromEnv({ env: {} })))))
+
+  it.effect("loopback needs a token in development too, if other machines can reach the node", () =>
     Effect.map(
       Effect.provideService(ask(loopback, {}), LocalMachine, { isOnNetwork: true }),
       (statuses) => assert.deepStrictEqual(statuses, [403, 403])
