@@ -10,7 +10,7 @@ const beforeThree = () => threeNodes({ startTime: new Date("2030-01-01T02:59:55Z
 
 /** Schedules a job at three nodes, and waits for its first attempt. `times` has the scheduled time of each attempt. */
 const startJob = async (schedule: string, job: (run: CronRun, node: GossipNode) => unknown, options?: CronOptions) => {
-  const { cluster } = await beforeThree()
+  const { cluster, lines } = await beforeThree()
   const times: Array<string> = []
   let first: GossipNode | undefined
   const boot = (node: GossipNode) =>
@@ -21,7 +21,9 @@ const startJob = async (schedule: string, job: (run: CronRun, node: GossipNode) 
     }, options)
   for (const node of cluster.nodes) await boot(node)
   const holder = await cluster.until(() => first)
-  return { boot, cluster, holder, times }
+  const repetitions = () =>
+    lines.flatMap(({ message }) => /invoices repeats its run for .*, because (.*)/.exec(message)?.[1] ?? [])
+  return { boot, cluster, holder, lines, repetitions, times }
 }
 
 const fail = (): never => {
@@ -104,20 +106,61 @@ describe("a run that fails", () => {
   })
 })
 
+/** Stops the holder while the job waits for `step`, which takes `stepMillis`. */
+const stopInStep = async (
+  job: (run: CronRun, step: Promise<void>, node: GossipNode) => Promise<unknown>,
+  { stepMillis = 500, ...options }: CronOptions & { readonly stepMillis?: number } = {}
+) => {
+  const step = Promise.withResolvers<void>()
+  const started = await startJob(nightly, (run, node) => job(run, step.promise, node), options)
+  const closed = started.holder.close()
+  await started.cluster.advance(stepMillis)
+  step.resolve()
+  await closed
+  await started.cluster.advance(5000)
+  return started
+}
+
+describe("the log names the cause of a repetition", () => {
+  const never = () => new Promise<void>(() => {})
+  const stop = "a stop has aborted it"
+  const crash = "its node has crashed or lost the lease"
+  const failure = "it has failed shortly before its node stopped, crashed or lost the lease"
+
+  test("after a stop", async () => {
+    const { repetitions } = await stopInStep(({ signal }, step) => step.then(() => signal.throwIfAborted()))
+    expect(repetitions()).toEqual([stop])
+  })
+
+  test("after a failure, and then after a stop of the second attempt", async () => {
+    const nodes: Array<GossipNode> = []
+    const { cluster, holder, repetitions } = await startJob(nightly, ({ signal }, node) => {
+      if (nodes.push(node) === 1) fail()
+      return nodes.length === 2 && aborted(signal)
+    })
+    await cluster.advance(1000)
+    await holder.close()
+    await (await cluster.until(() => nodes[1])).close()
+    await cluster.advance(5000)
+    expect(repetitions()).toEqual([failure, stop])
+  })
+
+  test("for each run, if one has failed and the next one has crashed", async () => {
+    let attempts = 0
+    const job = () => ++attempts === 1 ? fail() : attempts === 2 && never()
+    const { cluster, holder, repetitions } = await startJob("*/10 * * * * *", job)
+    await cluster.advance(12_000)
+    await cluster.crash(holder)
+    await cluster.advance(20_000)
+    expect(repetitions()).toEqual([failure, crash])
+  })
+})
+
 describe("a run that returns after its abort", () => {
   type Job = (signal: AbortSignal, step: Promise<void>) => Promise<unknown>
 
-  /** Stops the holder while the job waits for `step`. */
-  const countAttempts = async (job: Job): Promise<number> => {
-    const step = Promise.withResolvers<void>()
-    const { cluster, holder, times } = await startJob(nightly, ({ signal }) => job(signal, step.promise))
-    const closed = holder.close()
-    await cluster.advance(500)
-    step.resolve()
-    await closed
-    await cluster.advance(5000)
-    return times.length
-  }
+  const countAttempts = async (job: Job): Promise<number> =>
+    (await stopInStep(({ signal }, step) => job(signal, step))).times.length
 
   test.for<[string, Job]>([
     ["reads `aborted`", (signal, step) => step.then(() => signal.aborted)],
@@ -135,13 +178,7 @@ describe("a run that returns after its abort", () => {
     }],
     ["swallows the error of an aborted call", (signal, step) => {
       return Promise.race([once(new EventEmitter(), "answer", { signal }).catch(() => {}), step])
-    }]
-  ])("is repeated if it %s", async ([, job]) => {
-    expect(await countAttempts(job)).toBe(2)
-  })
-
-  test.for<[string, Job]>([
-    ["ignores its signal", (_, step) => step],
+    }],
     ["has checked its signal only before its last step", async (signal, step) => {
       signal.throwIfAborted()
       if (!signal.aborted) await step
@@ -153,8 +190,35 @@ describe("a run that returns after its abort", () => {
       await answer
       await step
     }]
-  ])("is not repeated if it %s", async ([, job]) => {
-    expect(await countAttempts(job)).toBe(1)
+  ])("is repeated if it %s", async ([, job]) => {
+    expect(await countAttempts(job)).toBe(2)
+  })
+
+  test("is repeated if it has spread its argument", async () => {
+    expect((await stopInStep((run, step) => Promise.all([{ ...run }, step]))).times).toHaveLength(2)
+  })
+
+  test("is repeated if it takes a lock for each customer, and catches the errors", async () => {
+    const { times } = await stopInStep(async ({ signal }, step, node) => {
+      for (const customer of ["ada", "bob", "eve"]) {
+        signal.throwIfAborted()
+        await step.then(() => node.lock(customer, () => {})).catch(() => {})
+      }
+    })
+    expect(times).toHaveLength(2)
+  })
+
+  test.for([300, 8000])("is not repeated if it has never taken its signal, after %d ms", async (stepMillis) => {
+    const { repetitions, times } = await stopInStep(({ token }, step) => step.then(() => token), { stepMillis })
+    expect(times).toHaveLength(1)
+    expect(repetitions()).toEqual([])
+  })
+
+  test.for([300, 8000])("has finished with maxAttempts 1, and causes a warning, after %d ms", async (stepMillis) => {
+    const options = { stepMillis, maxAttempts: 1 }
+    const { lines, times } = await stopInStep(({ signal }, step) => step.then(() => signal.aborted), options)
+    expect(times).toHaveLength(1)
+    expect(lines.find(({ message }) => /invoices.*maxAttempts/.test(message))?.level).toBe("warn")
   })
 
   test("is not repeated if it has stopped its own job", async () => {
@@ -172,6 +236,31 @@ describe("a run that returns after its abort", () => {
     await cluster.advance(10_000)
     expect(sent).toBe(1)
   })
+})
+
+test("a run that throws at its abort is repeated even with maxAttempts 1, and does not delay the stop", async () => {
+  const job = ({ signal }: CronRun) => aborted(signal).then(() => signal.throwIfAborted())
+  const { cluster, holder, times } = await startJob(nightly, job, { maxAttempts: 1 })
+  const before = cluster.now().getTime()
+  await holder.close()
+  // PM2 kills a process after 1.6 s.
+  expect(cluster.now().getTime() - before).toBeLessThan(1600)
+  await cluster.advance(3000)
+  expect(times).toHaveLength(2)
+})
+
+test("the times between a stop and the next start count as missed", async () => {
+  const { a, cluster } = await beforeThree()
+  const times: Array<number> = []
+  const schedule = () =>
+    a.cron("invoices", "*/10 * * * * *", ({ scheduledAt }) => times.push(scheduledAt.getUTCSeconds()))
+  const job = await schedule()
+  await cluster.until(() => times.length > 0)
+  await job.stop()
+  await cluster.advance(25_000)
+  await schedule()
+  await cluster.advance(2000)
+  expect(times).toEqual([0, 20])
 })
 
 test("a new schedule does not apply to the past", async () => {

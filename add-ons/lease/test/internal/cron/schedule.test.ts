@@ -29,6 +29,10 @@ it.each([
   ["0 0 L * *", "field day of month"],
   ["0 0 1 13 *", "field month"],
   ["0 0 * * MON#2", "field day of week"],
+  ["0 0 * * * UTC", "option `timeZone`"],
+  ["0 0 0 * * * Europe/Berlin", "option `timeZone`"],
+  ["@daily +05:30", "option `timeZone`"],
+  ["CRON_TZ=Asia/Tokyo 0 0 * * *", "option `timeZone`"],
   ["0 0 30 2 *", "day of month and month"]
 ])("refuses %j, and says why", (schedule, cause) => assert.include(problemOf(parseSchedule(schedule)), cause))
 
