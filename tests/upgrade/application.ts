@@ -16,7 +16,7 @@ class Settings extends ReplicatedMap.Service<Settings>()("settings", { key: Sche
 const key = Effect.map(HttpRouter.params, (params) => params["key"] ?? "")
 
 const Routes = Layer.mergeAll(
-  GossipHttp.layer(),
+  GossipHttp.layer({ dedicated: true }),
   HttpRouter.add(
     "GET",
     "/settings/:key",

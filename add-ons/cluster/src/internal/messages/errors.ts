@@ -92,8 +92,8 @@ export class KeyReused
 const expiries = {
   Forgotten: "the entity no longer has its reply: see callRetention and maxSize",
   Busy: "it has waited too long for other handlers. Move slow work into tasks",
-  Fatal:
-    "two runners have died or stalled while they ran the call. Check whether its handler kills or blocks the process"
+  Fatal: "two runners have died or stalled while they ran the call, or a partition has cut the caller off from them. " +
+    "Check the network, and whether the handler kills or blocks the process"
 }
 
 /**

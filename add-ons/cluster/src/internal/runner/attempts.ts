@@ -14,6 +14,7 @@
  */
 import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import { Membership } from "@effect-gossip/core/Membership"
+import * as Arr from "effect/Array"
 import { Clock } from "effect/Clock"
 import { AlreadyProcessingMessage } from "effect/cluster/ClusterError"
 import { Dynamic, Persisted, Uninterruptible } from "effect/cluster/ClusterSchema"
@@ -56,14 +57,20 @@ const maxDeaths = 2
  * an attempt has lost its connection, or its runner has lost the shard's lock.
  *
  * The first check does not delay the next attempt. The second one (`maxDeaths`) could make the entity refuse the call.
- * So the effect then waits for both answers, and keeps only the checks of runners that have really died.
+ * So the effect then waits for both answers, and keeps one check for each distinct death.
  */
 export const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefined) {
   if (call?.askRunner === undefined || call.isFatal) return
   const earlier = call.deathChecks
   const check = yield* call.askRunner
   let checks = [...earlier, check]
-  if (checks.length >= maxDeaths) checks = yield* Effect.filter(checks, ({ hasDied }) => hasDied)
+  if (checks.length >= maxDeaths) {
+    const deaths = yield* Effect.forEach(
+      checks,
+      (one) => Effect.map(one.death, Option.map((name) => [name, one] as const))
+    )
+    checks = [...new Map(Arr.getSomes(deaths)).values()]
+  }
   call.deathChecks = checks
   call.isFatal = call.deathChecks.length >= maxDeaths
 })
@@ -199,8 +206,8 @@ export const layerRunners = Layer.effect(
     const ask = yield* Deaths.make
 
     const onSent = (call: OpenCall | undefined, host: string) => {
-      const sentAt = monotonicMillis(clock)
-      if (call !== undefined) call.askRunner = Effect.suspend(() => ask(host, sentAt))
+      const sent = { host, incarnation: membership.getUnsafe(host)?.incarnation, sentAt: monotonicMillis(clock) }
+      if (call !== undefined) call.askRunner = Effect.suspend(() => ask(sent))
     }
 
     const callOf = <R extends Rpc.Any>(message: Message.Outgoing<R>) => {

@@ -23,6 +23,7 @@ import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schedule from "effect/Schedule"
@@ -73,11 +74,22 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
 export const layerServer = Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers)
 
 export interface DeathCheck {
-  /** Waits for the runner's answer, at most for the time of a long stall. A runner without an answer counts as dead. */
-  readonly hasDied: Effect.Effect<boolean>
+  /**
+   * Waits for the runner's answer, at most for the time of a long stall, and names the death if there was one. All checks
+   * that one process leaves without an answer name the same death, because the caller may only be cut off from it.
+   */
+  readonly death: Effect.Effect<Option.Option<string>>
 }
 
-/** Returns a function that starts to ask a runner whether it has died after the monotonic time `sentAt`. */
+/** An attempt of a call. A process that takes over a name has a higher incarnation. */
+export interface Sent {
+  readonly host: string
+  readonly incarnation: number | undefined
+  /** A monotonic time. */
+  readonly sentAt: number
+}
+
+/** Returns a function that starts to ask a runner whether it has died after an attempt was sent. */
 export const make = Effect.gen(function*() {
   const clock = yield* Clock
   const scope = yield* Effect.scope
@@ -95,9 +107,13 @@ export const make = Effect.gen(function*() {
       Effect.withTracerEnabled(false)
     )
 
-  return Effect.fnUntraced(function*(host: string, sentAt: number): Effect.fn.Return<DeathCheck> {
+  return Effect.fnUntraced(function*({ host, incarnation, sentAt }: Sent): Effect.fn.Return<DeathCheck> {
     const request = uptimeRequests.get(host) ?? (yield* Effect.forkIn(askUpSince(host), scope))
     uptimeRequests.set(host, request)
-    return { hasDied: Effect.map(Fiber.join(request), (upSince) => upSince === "NoAnswer" || upSince > sentAt) }
+    const death = Effect.map(Fiber.join(request), (upSince) => {
+      if (upSince === "NoAnswer") return Option.some(`${host} as ${incarnation}`)
+      return upSince > sentAt ? Option.some(`${host} after ${sentAt}`) : Option.none()
+    })
+    return { death }
   })
 })
