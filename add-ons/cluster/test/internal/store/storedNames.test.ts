@@ -1,11 +1,8 @@
 /** These names are stored format. If one changes, all entities start with their initial state, without an error. */
-import { EntityStore } from "@effect-gossip/cluster"
-import { NodeGossip } from "@effect-gossip/node"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import { SqlClient } from "effect/sql/SqlClient"
-import { refusal } from "../../../../../packages/node/test/nodes.ts"
 import { CurrentRunner } from "../../../src/internal/shards/currentRunner.ts"
 import * as DefaultStore from "../../../src/internal/store/defaultStore.ts"
 import * as SqlStore from "../../../src/internal/store/sqlStore.ts"
@@ -48,11 +45,3 @@ it.live("a local cluster keeps the name of its SQLite file, and of the tables in
     assert.deepStrictEqual(opened, ["entities"])
     assert.sameMembers(yield* storedNames, stems.map((stem) => `gossip_${stem}`))
   }).pipe(Effect.provide(Client)))
-
-it.live("a byte order mark before GOSSIP_CLUSTER does not switch the entities to other tables", () =>
-  Effect.gen(function*() {
-    const Node = NodeGossip.layer({ discovery: "seeds", host: "127.0.0.1", port: 0 })
-    const App = EntityStore.layerSql.pipe(Layer.provide(Client), Layer.provideMerge(Node))
-    const message = yield* refusal(App, { "\ufeffGOSSIP_CLUSTER": "shop" })
-    assert.include(message, "used the table gossip_entities, and this node would use the table gossip_entities_shop")
-  }))

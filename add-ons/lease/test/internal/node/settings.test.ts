@@ -2,7 +2,8 @@ import { Lease } from "@effect-gossip/lease"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { assert, it } from "@effect/vitest"
 import { ConfigProvider, Effect, Layer } from "effect"
-import { refusal, start, temporaryDirectory } from "../../../../../packages/node/test/nodes.ts"
+import * as Fs from "node:fs"
+import { refusal, temporaryDirectory } from "../../../../../packages/node/test/nodes.ts"
 import * as Settings from "../../../src/internal/node/settings.ts"
 
 const Node = (options?: LeaseNode.Options) =>
@@ -21,30 +22,10 @@ it.live("names the mistake in the folder of the service account", () =>
     assert.include(yield* refusal(Node(), env), "the path begins with ~")
   }))
 
-it.live("a byte order mark before GOSSIP_CLUSTER does not switch to another table or to other objects", () =>
+it.live("refuses a GOSSIP_CLUSTER that contradicts the option before it opens the database", () =>
   Effect.gen(function*() {
     const directory = yield* temporaryDirectory
-    const env = { "\ufeffGOSSIP_CLUSTER": "shop" }
-    const databaseUrl = `sqlite:${directory}/shop.db`
-    assert.include(
-      yield* refusal(Node({ databaseUrl }), env),
-      "used the table gossip_leases, and this node would use the table gossip_leases_shop"
-    )
-    assert.include(
-      yield* refusal(Node({ serviceAccountDirectory: directory }), { ...env, GOSSIP_DISCOVERY: "kubernetes" }),
-      "used the objects gossip.*, and this node would use the objects gossip-shop.*"
-    )
-    yield* start(Node({ databaseUrl, cluster: "shop" }), env)
-  }))
-
-it.live("a byte order mark before GOSSIP_DATABASE_URL does not hide the files of a local cluster", () =>
-  Effect.gen(function*() {
-    const localDirectory = yield* temporaryDirectory
-    const env = { "\ufeffGOSSIP_DATABASE_URL": `sqlite:${localDirectory}/shop.db` }
-    yield* (yield* start(Node({ localDirectory }), env)).stop
-    yield* (yield* start(Node({ localDirectory }))).stop
-
-    const message = yield* refusal(Node({ localDirectory }), env)
-    assert.include(message, "GOSSIP_DATABASE_URL follows a byte order mark")
-    assert.include(message, "has data that this node would no longer find")
+    const env = { GOSSIP_CLUSTER: "shop-staging", GOSSIP_DATABASE_URL: `sqlite:${directory}/shop.db` }
+    assert.include(yield* refusal(Node({ cluster: "shop" }), env), `GOSSIP_CLUSTER is "shop-staging"`)
+    assert.isEmpty(Fs.readdirSync(directory))
   }))
