@@ -55,6 +55,8 @@ export interface Host<S, T, E> {
   readonly clock: Clock
   readonly monitor: EntityMonitor
   readonly observer: ActionObserver | undefined
+  /** Whether this process shuts down. */
+  readonly isStopping: Effect.Effect<boolean>
   /** The size of the changes that wait for the store: see the option `maxUncommitted`. */
   uncommitted: number
 }

@@ -16,9 +16,6 @@ const clusterErrors = [
 /** Whether an error comes from the cluster, for example because of an outage, and not from a handler. */
 export const isClusterError = (error: unknown): boolean => clusterErrors.some((type) => error instanceof type)
 
-/** Whether a call has failed because its own process stops. At any other time, a client waits for a runner. */
-export const isStop = (error: unknown): boolean => error instanceof ClusterError.EntityNotAssignedToRunner
-
 /** Whether a call has ended with a reply or an error of its handler. */
 export const isAnswer = (exit: Exit.Exit<unknown, unknown>): boolean =>
   Exit.isSuccess(exit) ||

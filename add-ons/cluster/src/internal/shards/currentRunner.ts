@@ -62,3 +62,7 @@ export const layer = Layer.effect(
 
 /** Whether this is the `Sharding` of `Entity.makeTestClient` or `EntityTest`, neither of which has shards. */
 export const isTestClient = (sharding: Sharding["Service"]): boolean => !Object.hasOwn(sharding, "hasShardId")
+
+/** Whether this process shuts down. It then gets no reply to a new call. */
+export const isStopping = (sharding: Sharding["Service"]): Effect.Effect<boolean> =>
+  isTestClient(sharding) ? Effect.succeed(false) : sharding.isShutdown

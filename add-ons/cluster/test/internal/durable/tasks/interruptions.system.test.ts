@@ -2,23 +2,27 @@
 import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import { type Duration, Effect, Layer, Logger, Schema } from "effect"
-import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
+import { type Duration, Effect, Layer, Logger, Schema, Stream } from "effect"
+import { ClusterError, ClusterSchema, Entity, EntityAddress, EntityId, ShardId, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../../src/DurableEntity.ts"
 
 const Wallet = Entity.make("Wallet", [
   Rpc.make("Add", { payload: { amount: Schema.Int } }),
-  Rpc.make("Get", { success: Schema.Int })
+  Rpc.make("Get", { success: Schema.Int }),
+  Rpc.make("Watch", { success: Schema.Int, stream: true }),
+  Rpc.make("Consult", { payload: { other: Schema.String } })
 ])
 
 const wallets = DurableEntity.make(Wallet, { state: Schema.Int, initial: 100 }).toLayer((state) => ({
   Add: ({ payload }) => Effect.asVoid(state.update((balance) => balance + payload.amount)),
-  Get: () => state.get
+  Get: () => state.get,
+  Watch: () => state.changes,
+  Consult: ({ payload }) => Effect.delay(add(payload.other, 0), "500 millis")
 }))
 
-const Audit = Entity.make("Audit", [Rpc.make("Refund").annotate(ClusterSchema.Persisted, true)])
+const Audit = Entity.make("Audit", [Rpc.make("Check"), Rpc.make("Refund")]).annotateRpcs(ClusterSchema.Persisted, true)
 
 const Order = Entity.make("Order", [Rpc.make("Place"), Rpc.make("Get", { success: Schema.String })])
 
@@ -37,7 +41,13 @@ interface Result {
   readonly auditedRefunds: number
 }
 
-const run = (work: (task: Task) => Step, timeout?: Duration.Input): Result => {
+interface Options {
+  /** The timeout of a task. With it, there is no deploy. */
+  readonly timeout?: Duration.Input
+  readonly tasksPerOrder?: number
+}
+
+const run = (work: (task: Task) => Step, { tasksPerOrder = 1, timeout }: Options = {}): Result => {
   let failures = 0
   let auditedRefunds = 0
   const logging = Logger.layer([Logger.make(({ message }) => {
@@ -50,8 +60,11 @@ const run = (work: (task: Task) => Step, timeout?: Duration.Input): Result => {
   })
   const application = Layer.mergeAll(
     wallets,
-    Audit.toLayer({ Refund: () => Effect.asVoid(Effect.sync(() => auditedRefunds++)) }),
-    Orders.toLayer((state) => ({ Place: () => state.addTask(null), Get: () => state.get }), {
+    Audit.toLayer({ Check: () => Effect.void, Refund: () => Effect.asVoid(Effect.sync(() => auditedRefunds++)) }),
+    Orders.toLayer((state) => ({
+      Place: () => Effect.replicateEffect(state.addTask(null), tasksPerOrder, { discard: true }),
+      Get: () => state.get
+    }), {
       onTask: (task) => Effect.map(work(task), () => task.finish((state) => state.update(() => "shipped")))
     })
   )
@@ -96,7 +109,7 @@ describe("an attempt that the library interrupts", () => {
     const result = run(({ entityId, failures }) => {
       const ship = failures === 0 ? Effect.never : Effect.void
       return Effect.andThen(add(entityId, -30), Effect.onError(ship, () => refund(entityId)))
-    }, "2 seconds")
+    }, { timeout: "2 seconds" })
     assert.deepStrictEqual(result, allShipped(70, ids.length))
   })
 
@@ -110,5 +123,48 @@ describe("an attempt that the library interrupts", () => {
 
   it("commits no result if it has caught the end of that call", () => {
     assert.deepStrictEqual(run(({ entityId }) => Effect.exit(payInSteps(entityId))), allShipped(70))
+  })
+
+  it("leaves the grace period to the other tasks of its entity", () => {
+    const firstTasks = new Map<string, string>()
+    let interruptedMails = 0
+    const sendMail = Effect.onInterrupt(Effect.sleep("1500 millis"), () => Effect.sync(() => interruptedMails++))
+    const result = run(({ entityId, id }) => {
+      if (!firstTasks.has(entityId)) firstTasks.set(entityId, id)
+      return firstTasks.get(entityId) === id ? payInSteps(entityId) : sendMail
+    }, { tasksPerOrder: 2 })
+    assert.deepStrictEqual([result, interruptedMails], [allShipped(70), 0])
+  })
+
+  const otherCalls: Record<string, (id: string) => Effect.Effect<unknown, Error, Sharding.Sharding>> = {
+    "a persisted call": (id) => Effect.flatMap(Audit.client, (audit) => audit(id).Check()),
+    "a stream": (id) => Effect.flatMap(Wallet.client, (wallet) => Stream.runHead(wallet(id).Watch()))
+  }
+
+  it.each(Object.entries(otherCalls))("refunds no order if the stop ends %s", (_, call) => {
+    const result = run(({ entityId }) =>
+      Effect.replicateEffect(Effect.delay(call(entityId), "500 millis"), 30).pipe(
+        Effect.onError(() => refund(entityId)),
+        Effect.orDie
+      )
+    )
+    assert.deepStrictEqual(result, allShipped(100))
+  })
+
+  it("is no failure if the stop ends a call of the handler that it has called", () => {
+    const consult = (id: string): Step =>
+      Effect.orDie(Effect.flatMap(Wallet.client, (wallet) => wallet(`till ${id}`).Consult({ other: id })))
+    assert.deepStrictEqual(run(({ entityId }) => Effect.replicateEffect(consult(entityId), 30)), allShipped(100))
+  })
+
+  it("differs from one that fails with the error of a stop, although its process goes on", () => {
+    const [entityType, shardId] = [Wallet.type, ShardId.make("default", 1)]
+    const address = EntityAddress.make({ entityType, entityId: EntityId.make("a"), shardId })
+    const attempts = new Map<string, number>()
+    const result = run(({ id }) => {
+      attempts.set(id, (attempts.get(id) ?? 0) + 1)
+      return attempts.get(id)! > 2 ? Effect.void : Effect.die(new ClusterError.EntityNotAssignedToRunner({ address }))
+    }, { timeout: "2 seconds" })
+    assert.deepStrictEqual(result, allShipped(100, 2 * ids.length))
   })
 })

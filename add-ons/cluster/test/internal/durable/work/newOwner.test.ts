@@ -46,6 +46,7 @@ const start = Effect.fnUntraced(function*({ areSuspects, count, onTask = Effect.
     clock,
     monitor,
     observer: undefined,
+    isStopping: Effect.succeed(false),
     uncommitted: 0
   }
   const activation = yield* Activation.make(host, "Box/a", "shard", () => {})
