@@ -6,6 +6,7 @@ import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
+import { supervise } from "../../messages/abandonment.ts"
 import { fail } from "../../messages/answers.ts"
 import type { DurableActivation } from "../activation.ts"
 import { Mutex } from "../mutex.ts"
@@ -21,13 +22,13 @@ class TooSlow extends Data.TaggedError("TooSlow")<{ readonly message: string }> 
 
 export type AttemptError = PersistenceError | TooSlow
 
-/** Gives a handler its scope and its timeout. The timeout also gives it a fiber, with which its child fibers end. */
+/** Gives a handler its scope, its timeout, and a fiber with which its child fibers end. */
 export const limit = <A>(
   handler: Effect.Effect<A, never, Scope>,
   duration: number,
   problem: string
 ): Effect.Effect<A, TooSlow> =>
-  Effect.timeoutOrElse(Effect.scoped(handler), {
+  Effect.timeoutOrElse(supervise(Effect.scoped(handler)), {
     duration,
     orElse: () => Effect.fail(new TooSlow({ message: `after ${duration / 1000} s, ${problem}` }))
   })

@@ -15,7 +15,9 @@ const Wallet = Entity.make("Wallet", [
   Rpc.make("Consult", { payload: { other: Schema.String } })
 ])
 
-const wallets = DurableEntity.make(Wallet, { state: Schema.Int, initial: 100 }).toLayer((state) => ({
+const Wallets = DurableEntity.make(Wallet, { state: Schema.Int, initial: 100 })
+
+const wallets = Wallets.toLayer((state) => ({
   Add: ({ payload }) => Effect.asVoid(state.update((balance) => balance + payload.amount)),
   Get: () => state.get,
   Watch: () => state.changes,
@@ -138,7 +140,8 @@ describe("an attempt that the library interrupts", () => {
 
   const otherCalls: Record<string, (id: string) => Effect.Effect<unknown, Error, Sharding.Sharding>> = {
     "a persisted call": (id) => Effect.flatMap(Audit.client, (audit) => audit(id).Check()),
-    "a stream": (id) => Effect.flatMap(Wallet.client, (wallet) => Stream.runHead(wallet(id).Watch()))
+    "a stream": (id) => Effect.flatMap(Wallet.client, (wallet) => Stream.runHead(wallet(id).Watch())),
+    "a follower": (id) => Stream.runHead(Wallets.states(id))
   }
 
   it.each(Object.entries(otherCalls))("refunds no order if the stop ends %s", (_, call) => {
