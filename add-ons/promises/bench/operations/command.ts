@@ -8,11 +8,12 @@ import { int, json, oneOrAll } from "../../../../lab/src/shared/flags.ts"
 import { format } from "../../../../lab/src/shared/statistics.ts"
 import { table } from "../../../../lab/src/shared/table.ts"
 import { startRedis } from "../../../../tests/support/servers/redis.ts"
-import { describeSize, type Name, type Operations, type Scale, scales, sizes } from "./inputs.ts"
+import { describeSize, type Name, type Operations, type Scale, scales, sizes, sizesWithPeers } from "./inputs.ts"
 import { measureMisses } from "./misses.ts"
 import { compare, type Turns } from "./timing.ts"
 import { withCommand } from "./withCommand.ts"
 import { withEffect } from "./withEffect.ts"
+import { withPeers } from "./withPeers.ts"
 import { withPromises } from "./withPromises.ts"
 import { withRedis } from "./withRedis.ts"
 
@@ -22,28 +23,34 @@ type Interface = typeof interfaces[number]
 /** The microseconds of one call through each interface that has the operation. */
 type Row = { readonly name: Name; readonly scale: Scale } & { readonly [name in Interface]?: number }
 
+type Setup = { readonly [name in Interface]?: Operations }
+
 const prepare = Effect.fnUntraced(function*(scale: Scale, url: string, command: string | undefined) {
   const cluster = `operations-${scale}`
-  const operations: Record<Interface, Operations> = {
+  const operations: Setup = {
     effect: yield* withEffect(scale, cluster),
     promises: yield* withPromises(scale, `${cluster}-promises`),
     // The path selects a database of Redis.
     redis: yield* withRedis(scale, `${url}/${scale}`),
     command: command === undefined ? {} : withCommand(scale, cluster, command)
   }
-  return { scale, operations }
+  return operations
 })
 
 /** Both scales of an operation take turns too, so that the noise of the machine does not look like growth. */
 const measureRows = Effect.fnUntraced(
-  function*(names: ReadonlyArray<Name>, url: string, command: string | undefined, turns: Turns) {
-    const setups = yield* Effect.forEach(scales, (scale) => prepare(scale, url, command))
+  function*<E, R>(names: ReadonlyArray<Name>, setUp: (scale: Scale) => Effect.Effect<Setup, E, R>, turns: Turns) {
+    if (names.length === 0) return []
+    const setups = yield* Effect.forEach(
+      scales,
+      (scale) => Effect.map(setUp(scale), (operations) => ({ scale, operations }))
+    )
     const rows: Array<Row> = []
     for (const name of names) {
       yield* progress(name)
       const measured = setups.filter(({ scale }) => scale === 1 || sizes[name] !== "nothing")
       const variants = measured.flatMap(({ operations, scale }) =>
-        interfaces.map((by) => [`${by} ${scale}`, operations[by][name]] as const)
+        interfaces.map((by) => [`${by} ${scale}`, operations[by]?.[name]] as const)
       )
       const micros = yield* compare(Record.fromEntries(variants), turns)
       for (const { scale } of measured) {
@@ -63,7 +70,8 @@ const cell = (value: number | undefined): string => value === undefined ? "" : f
 
 const rowsTable = (rows: ReadonlyArray<Row>) =>
   table({
-    title: "The elapsed time of one call, on one node without peers or disk, and with Redis on loopback",
+    title:
+      "The elapsed time of one call, with Redis on loopback. Unless a row says otherwise, it has one node, and maps in memory",
     rows,
     columns: [
       { name: "operation", words: ({ name }) => name },
@@ -87,11 +95,11 @@ const checksOf = (rows: ReadonlyArray<Row>, misses: number | undefined): Readonl
     unit: "× as fast as Redis",
     atLeast
   })
-  const growth = (name: Name): Check => ({
+  const growth = (name: Name, work = 1): Check => ({
     title: `${name}, at ten times the size`,
     value: micros(name, 10) / micros(name, 1),
     unit: "× the time",
-    atMost: 1.5
+    atMost: 1.5 * work
   })
   const checks: ReadonlyArray<Check> = [
     speed("get", "effect", 2),
@@ -101,7 +109,9 @@ const checksOf = (rows: ReadonlyArray<Row>, misses: number | undefined): Readonl
     { title: "reads that fit no cache", value: misses ?? NaN, unit: "× an uncached read", atMost: 1.2 },
     growth("has"),
     { title: "value of a set of 10,000", value: micros("value of a set", 10), unit: "µs", atMost: 10 },
-    growth("clear of an empty store")
+    growth("clear of an empty store"),
+    // A commit writes the whole row of an entity, so its state and its timers count as work.
+    ...Record.toEntries(sizesWithPeers).map(([name, size]) => growth(name, size === "entries" ? 1 : 10))
   ]
   return checks.filter(({ value }) => !Number.isNaN(value))
 }
@@ -130,7 +140,13 @@ export const operationsCommand = Command.make(
       const { url } = yield* startRedis
       const names = Record.keys(sizes).filter((name) => only.includes(name))
       const command = only.includes("command") ? yield* installCommand(yield* Builds.ofWorkingTree) : undefined
-      const rows = yield* measureRows(names, url, command, turns)
+      const hasPeers = (name: Name): boolean => name in sizesWithPeers
+      const prepareWithPeers = (scale: Scale) =>
+        Effect.map(withPeers(scale, `operations-${scale}`), (effect) => ({ effect }))
+      const rows = [
+        ...yield* measureRows(names.filter((name) => !hasPeers(name)), (scale) => prepare(scale, url, command), turns),
+        ...yield* measureRows(names.filter(hasPeers), prepareWithPeers, turns)
+      ]
       const misses = only.includes("misses") ? yield* measureMisses("misses") : undefined
       const checks = checksOf(rows, misses)
       const tables = [rowsTable(rows), ...checks.length > 0 ? [checksTable("The targets", checks)] : []]

@@ -10,6 +10,19 @@ export type Repeat = (count: number) => Effect.Effect<void>
 /** The operations that an interface has. */
 export type Operations = { readonly [name in Name]?: Repeat }
 
+/** The operations of `withPeers.ts`. They run after the others, which the idle work of their nodes would slow down. */
+export const sizesWithPeers = {
+  "stable set with two peers": "entries",
+  "stable setAll with two peers": "batch",
+  "lock that protects a map at three nodes": "entries",
+  "call of an entity": "value",
+  "call of an entity with waiting timers": "timers",
+  "timers of one entity": "batch",
+  "tasks of one entity": "batch",
+  "timers of many entities": "batch",
+  "tasks of many entities": "batch"
+} as const
+
 /** For each operation, the input that grows with the scale. The scale 10 multiplies its size by ten. */
 export const sizes = {
   get: "value",
@@ -44,7 +57,8 @@ export const sizes = {
   lock: "nothing",
   "get of a persisted value": "value",
   "set of a persisted value": "value",
-  "clear of an empty store": "stored"
+  "clear of an empty store": "stored",
+  ...sizesWithPeers
 } as const
 
 export type Name = keyof typeof sizes
@@ -59,6 +73,7 @@ export const describeSize = (name: Name, scale: Scale): string =>
     value: `${JSON.stringify(routeAt(scale)).length} B`,
     batch: `${batchAt(scale)} at once`,
     entries: `${entriesAt(scale)} entries`,
+    timers: `${batchAt(scale)} timers`,
     stored: `beside ${storedAt(scale)} entries`
   })[sizes[name]]
 
