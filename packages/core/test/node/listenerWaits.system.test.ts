@@ -50,6 +50,26 @@ describe("the deadline", () => {
     Effect.map(ready, () => assert.strictEqual(table.size, 200))
   )
 
+  const last = new Set<number>()
+  joins(
+    "does not run while further layers are built",
+    Effect.all([listen(40), Effect.sleep("7 seconds"), listen(40, last)]),
+    Effect.map(ready, () => assert.strictEqual(last.size, 200))
+  )
+
+  const openRooms = Readiness.Readiness.use(({ add }) => add("synced room", "a connection has opened a map")).pipe(
+    Effect.andThen(Effect.sleep("100 millis")),
+    Effect.scoped,
+    Effect.delay("3 seconds"),
+    Effect.forever,
+    Effect.forkScoped
+  )
+  joins(
+    "does not begin anew after another condition was missing",
+    Effect.all([serve, openRooms]),
+    Effect.timeout(ready, "12 seconds")
+  )
+
   joins(
     "ends for a layer that awaits readiness beside a handler that hangs",
     Effect.andThen(listen(1e9), Effect.timeout(ready, "15 seconds")),
