@@ -1,5 +1,13 @@
 /** The writer and the reader of CRDT states. Each state has exactly one encoding, and the reader rejects all others. */
-import { fromUtf8, Malformed, Reader, toBinaryString, toUtf8, Writer } from "../../internal/encoding/bytes.ts"
+import {
+  fromUtf8,
+  Malformed,
+  Reader,
+  toBinaryString,
+  toUtf8,
+  varintSize,
+  Writer
+} from "../../internal/encoding/bytes.ts"
 
 /** Maximum size of an encoded state in bytes. */
 export const maxStateSize = 1024 * 1024
@@ -26,6 +34,22 @@ const prefixLength = (a: Uint8Array, b: Uint8Array): number => {
   let length = 0
   while (length < a.length && a[length] === b[length]) length++
   return length
+}
+
+/** The methods that write a dot store. */
+export type StoreWriter = Omit<ByteCounter, "size">
+
+/** Counts the bytes that a {@link StateWriter} would write. */
+export class ByteCounter {
+  size = 0
+
+  varint(value: number): void {
+    this.size += varintSize(value)
+  }
+
+  string(text: string): void {
+    this.size += varintSize(text.length) + text.length
+  }
 }
 
 export class StateWriter extends Writer {
