@@ -46,6 +46,7 @@ export const librarySections: ReadonlyArray<Section> = [
     title: "Run in production",
     pages: {
       "docs/deploying.md": "Deploy",
+      "docs/starts-and-deploys.md": "Starts and deploys",
       "docs/security.md": "Secure the cluster",
       "docs/operations.md": "Operate",
       "docs/status.md": "See the cluster",

@@ -113,7 +113,7 @@ const separates = (fault: Fault.Fault, a: string, b: string): boolean => {
  * - A deploy discards the disk of the only node before starting its replacement. `docs/deploying.md` says that the data
  *   is lost when all processes stop without a disk.
  * - A new node takes all ready nodes for crashed, because they are cut off from both the new node and the store.
- *   "The rule for joining" in `docs/reference/configuration.md` says that a record without renewals is no proof.
+ *   "When a deploy can lose data" in `docs/starts-and-deploys.md` says that a stalled process can look crashed.
  *
  * The invariant watches for these events itself, because they can happen after `program` has ended.
  */

@@ -1,5 +1,5 @@
 /**
- * Decides whether a silent loss is one of the cases under "Losses without a gap" in `docs/reference/topics.md`. The
+ * Decides whether a silent loss is one of the cases under "Losses without a gap" in `src/topic/README.md`. The
  * decision uses the injected faults and the events of the membership, but nothing from the code of topics.
  */
 import type { Fault } from "@effect-gossip/testkit/Fault"
