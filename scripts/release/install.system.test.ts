@@ -1,39 +1,24 @@
 /** Installs from git, as the README says. git serves the last commit, so the tests do not see uncommitted changes. */
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, FileSystem } from "effect"
+import { Effect } from "effect"
 import * as Fs from "node:fs"
+import * as Http from "node:http"
+import type { AddressInfo } from "node:net"
 import * as Path from "node:path"
 import { pathToFileURL } from "node:url"
 import { parseReadme } from "../../tests/consumer/readmes.ts"
 import { root, run, start, startCommand } from "../../tests/support/processes.ts"
+import { contentsOf, env, makeProject } from "./testProject.ts"
 
 const readme = parseReadme("README.md")
 const isClone = Fs.existsSync(Path.join(root, ".git"))
+const installer = Path.join(import.meta.dirname, "install.js")
 const timeout = 900_000
-
-/** pnpm runs these tests, and a new project would otherwise get that package manager. */
-const env = { npm_config_user_agent: "npm/" }
-
-const makeProject = Effect.fnUntraced(function*(files: Readonly<Record<string, string>> = {}) {
-  const folder = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
-  for (const [name, text] of Object.entries(files)) {
-    Fs.mkdirSync(Path.dirname(Path.join(folder, name)), { recursive: true })
-    Fs.writeFileSync(Path.join(folder, name), text)
-  }
-  return folder
-})
-
-const contentsOf = (folder: string): Record<string, string> =>
-  Object.fromEntries(
-    Fs.readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((name) => Fs.statSync(Path.join(folder, name)).isFile())
-      .map((name) => [name, Fs.readFileSync(Path.join(folder, name), "utf8")])
-  )
 
 /** Runs the program without git, which suffices for its decisions. */
 const install = Effect.fnUntraced(function*(cwd: string, ...args: ReadonlyArray<string>) {
-  const child = yield* startCommand(process.execPath, [Path.join(import.meta.dirname, "install.js"), ...args], {
+  const child = yield* startCommand(process.execPath, [installer, ...args], {
     cwd,
     env
   })
@@ -62,6 +47,53 @@ describe("the install from git", () => {
       }).pipe(Effect.provide(NodeServices.layer)),
     timeout
   )
+
+  it.live(
+    "works in a clone of a project that ignores tarballs, and has older versions of the optional peers",
+    () =>
+      Effect.gen(function*() {
+        const manifest = { dependencies: { "socket.io": "~4.7.5" }, devDependencies: { vitest: "^4.0.0" } }
+        const cwd = yield* makeProject({
+          "package.json": JSON.stringify(manifest),
+          ".gitignore": "node_modules\n*.tgz\n"
+        })
+        const { output, status } = yield* install(cwd, "all")
+        assert.strictEqual(status, 0, output)
+
+        const clone = yield* makeProject()
+        yield* run("sh", ["-ec", `git init; git add .; git checkout-index --all --prefix="$0/"`, clone], { cwd })
+        yield* run("npm", ["ci"], { cwd: clone, env })
+      }).pipe(Effect.provide(NodeServices.layer)),
+    timeout
+  )
+
+  it.live("builds with the registry of the project's .npmrc", () =>
+    Effect.gen(function*() {
+      const upstream = (yield* run("npm", ["config", "get", "registry"])).trim()
+      const clients = new Set<string>()
+      // npx gets pnpm from here. Each request of pnpm fails, which ends the build.
+      const registry = Http.createServer(({ headers, url }, response) => {
+        const client = headers["user-agent"]!.split("/")[0]!
+        clients.add(client)
+        if (client === "pnpm") response.writeHead(404).end()
+        else response.writeHead(302, { location: new URL(`.${url}`, upstream).href }).end()
+      })
+      yield* Effect.acquireRelease(
+        Effect.callback<void>((resume) => {
+          registry.listen(0, "127.0.0.1", () => resume(Effect.void))
+        }),
+        () => Effect.sync(() => registry.close())
+      )
+      const { port } = registry.address() as AddressInfo
+      const cwd = yield* makeProject({ ".npmrc": `registry=http://127.0.0.1:${port}/\n` })
+      const empty = yield* makeProject()
+      const child = yield* startCommand(process.execPath, [installer], {
+        cwd,
+        env: { pnpm_config_store_dir: empty, pnpm_config_cache_dir: empty }
+      })
+      assert.strictEqual(yield* child.ended, 1)
+      assert.include([...clients], "pnpm")
+    }).pipe(Effect.provide(NodeServices.layer)), timeout)
 
   it.live("restores a project whose install fails", () =>
     Effect.gen(function*() {

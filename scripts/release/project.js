@@ -56,8 +56,8 @@ const findWorkspaceRoot = (folder) => {
 }
 
 /**
- * Returns the package manager of a project or of its workspace, and the files that it can change in both. A new project
- * gets the one that has started this program.
+ * Returns the package manager of a project or of its workspace, the files that it can change in both, and the relative
+ * path of the folder `vendor`. A new project gets the one that has started this program.
  */
 export const findManager = (project) => {
   const workspace = findWorkspaceRoot(project)
@@ -66,7 +66,10 @@ export const findManager = (project) => {
     managers.find(({ name }) => process.env.npm_config_user_agent?.startsWith(`${name}/`)) ??
     managers.at(-1)
   const files = folders.flatMap((folder) => manager.files.map((file) => Path.join(folder, file)))
-  return { ...manager, files, isInWorkspace: workspace !== undefined }
+  // npm fails with ERESOLVE if two members of a workspace have the same package from different files.
+  const owner = manager.name === "npm" ? workspace ?? project : project
+  const vendor = `${Path.relative(project, owner).replaceAll(Path.sep, "/") || "."}/vendor`
+  return { ...manager, files, vendor, isInWorkspace: workspace !== undefined }
 }
 
 /** Returns the version of a package in the project or its workspace, or `undefined` if neither has installed it. */
@@ -74,6 +77,10 @@ export const installedVersionOf = (name, project) =>
   [project, findWorkspaceRoot(project) ?? project]
     .map((folder) => readManifest(Path.join(folder, "node_modules", name))?.version)
     .find((version) => version !== undefined)
+
+/** Returns the path of the project's `.npmrc`, or `undefined`. Like npm, it prefers that of the workspace. */
+export const findNpmrc = (project) =>
+  [findWorkspaceRoot(project) ?? project, project].map((folder) => Path.join(folder, ".npmrc")).find(Fs.existsSync)
 
 /** Remembers files, or their absence, and can put them back. */
 export class Snapshot {

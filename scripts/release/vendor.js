@@ -1,0 +1,62 @@
+/** Saves built packages in the folder `vendor` of the current project, and installs them. `install.js` says why it is JavaScript. */
+import { createHash } from "node:crypto"
+import * as Fs from "node:fs"
+import * as Path from "node:path"
+import { checkPeer, rangeOfPeer } from "./peers.js"
+import { dependencyOf, readManifest, setDependency, writeManifest } from "./project.js"
+import { run, say } from "./terminal.js"
+
+/** The name has a hash of the content, because Yarn would otherwise take an update from its cache. */
+const saveTarball = (file, vendor, snapshot) => {
+  const bytes = Fs.readFileSync(file)
+  const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 8)
+  const path = `${vendor}/${Path.basename(file, ".tgz")}-${hash}.tgz`
+  snapshot.keep(path)
+  Fs.writeFileSync(path, bytes)
+  return `file:${path}`
+}
+
+/** The usual `.gitignore` has `*.tgz`, so `git add vendor` would silently skip the packages. */
+const keepTarballsInGit = (vendor, snapshot) => {
+  const [file, rule] = [`${vendor}/.gitignore`, "!effect-gossip-*.tgz"]
+  const rules = Fs.existsSync(file) ? Fs.readFileSync(file, "utf8") : ""
+  if (rules.includes(rule)) return
+  snapshot.keep(file)
+  Fs.appendFileSync(file, rules === "" ? `${rule}\n` : `\n${rule}\n`)
+}
+
+/** Installs the list that `tarballs.ts` has written. Each file that may change is first added to `snapshot`. */
+export const install = async ({ folder, packages, peers }, manager, snapshot) => {
+  const { vendor } = manager
+  for (const path of [vendor, "node_modules"]) snapshot.keepAbsence(path)
+  for (const path of ["package.json", ...manager.files]) snapshot.keep(path)
+  Fs.mkdirSync(vendor, { recursive: true })
+  keepTarballsInGit(vendor, snapshot)
+
+  // Without this file, npm would install into a parent folder that has one.
+  const manifest = readManifest(".") ?? { private: true, type: "module" }
+  const replaced = []
+  for (const { file, isForTests, name } of packages) {
+    const [before, after] = [dependencyOf(manifest, name) ?? "", saveTarball(Path.join(folder, file), vendor, snapshot)]
+    setDependency(manifest, name, after, isForTests ? "devDependencies" : "dependencies")
+    const [, tarball] = /^file:(?:\.\/)?((?:\.\.\/)*vendor\/effect-gossip-[\w.-]+\.tgz)$/.exec(before) ?? []
+    if (tarball !== undefined && !after.endsWith(tarball)) replaced.push(tarball)
+  }
+  for (const [name, needed] of Object.entries(peers)) {
+    setDependency(manifest, name, rangeOfPeer(manifest, name, needed), "dependencies")
+  }
+  writeManifest(".", manifest)
+
+  if (manager.name === "yarn" || manager.name === "bun") {
+    say(`3/3 Saved the packages in vendor, and added them to package.json. To install them, run: ${manager.install}`)
+  } else {
+    await run(`3/3 Installing with ${manager.name}`, manager.install, process.cwd())
+    for (const [name, needed] of Object.entries(peers)) checkPeer(name, needed)
+    say("Installed effect-gossip.")
+  }
+  for (const tarball of replaced) {
+    const mayBeInUse = manager.isInWorkspace || JSON.stringify(manifest).includes(tarball)
+    if (mayBeInUse) say(`Delete ${tarball} if nothing else needs it.`)
+    else Fs.rmSync(tarball, { force: true })
+  }
+}
