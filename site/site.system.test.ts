@@ -173,8 +173,14 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
         troubleshooting: "troubleshooting#troubleshooting",
         "save map to disk": "replication#keep-the-data-on-disk",
         "ReplicatedMap API": "reference/ReplicatedMap#replicatedmap",
+        "back up": "operations#backup-and-restore",
+        backups: "operations#backup-and-restore",
         ttl: "replication#let-entries-expire",
-        "how do I rotate my key": "security#rotate-the-key"
+        "how do I rotate my key": "security#rotate-the-key",
+        ...(hasAddOns && {
+          tasks: "add-ons/actors#send-the-mail-from-a-task",
+          timer: "add-ons/actors#accept-a-bid-and-set-a-deadline"
+        })
       }
       for (const [query, section] of Object.entries(firstResults)) {
         const [first] = await search(page, query)
