@@ -89,14 +89,14 @@ const rowsTable = (rows: ReadonlyArray<Row>) =>
 const checksOf = (rows: ReadonlyArray<Row>, misses: number | undefined): ReadonlyArray<Check> => {
   const micros = (name: Name, scale: Scale, by: Interface = "effect"): number =>
     rows.find((row) => row.name === name && row.scale === scale)?.[by] ?? NaN
-  const speed = (name: Name, by: Interface, atLeast: number): Check => ({
-    title: `${name}, with ${by}`,
-    value: micros(name, 1, "redis") / micros(name, 1, by),
+  const speed = (name: Name, by: Interface, atLeast: number, scale: Scale = 1): Check => ({
+    title: scale === 1 ? `${name}, with ${by}` : `${name}, at ${describeSize(name, scale)}`,
+    value: micros(name, scale, "redis") / micros(name, scale, by),
     unit: "× as fast as Redis",
     atLeast
   })
   const growth = (name: Name, work = 1): Check => ({
-    title: `${name}, at ten times the size`,
+    title: `${name}, from ${describeSize(name, 1)} to ${describeSize(name, 10)}`,
     value: micros(name, 10) / micros(name, 1),
     unit: "× the time",
     atMost: 1.5 * work
@@ -108,6 +108,10 @@ const checksOf = (rows: ReadonlyArray<Row>, misses: number | undefined): Readonl
     speed("get of 10 kB with 200 objects", "promises", 1),
     { title: "reads that fit no cache", value: misses ?? NaN, unit: "× an uncached read", atMost: 1.2 },
     growth("has"),
+    speed("add to a set and remove", "effect", 2, 10),
+    growth("add to a set and remove"),
+    speed("add to a counter in a map", "effect", 2, 10),
+    growth("add to a counter in a map"),
     { title: "value of a set of 10,000", value: micros("value of a set", 10), unit: "µs", atMost: 10 },
     growth("clear of an empty store"),
     // A commit writes the whole row of an entity, so its state and its timers count as work.

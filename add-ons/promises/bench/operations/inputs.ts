@@ -23,7 +23,7 @@ export const sizesWithPeers = {
   "tasks of many entities": "batch"
 } as const
 
-/** For each operation, the input that grows with the scale. The scale 10 multiplies its size by ten. */
+/** For each operation, the input that grows with the scale. The scale 10 multiplies its size by ten, and by more for a CRDT. */
 export const sizes = {
   get: "value",
   "get of 10 kB with 200 objects": "nothing",
@@ -43,8 +43,9 @@ export const sizes = {
   entriesWithPrefix: "entries",
   "add to a counter": "nothing",
   "value of a counter": "nothing",
-  "add to a set and remove": "entries",
-  "value of a set": "entries",
+  "add to a set and remove": "elements",
+  "value of a set": "elements",
+  "add to a counter in a map": "counters",
   "set in presence": "entries",
   "get in presence": "entries",
   "entries of presence": "entries",
@@ -64,6 +65,8 @@ export const sizes = {
 export type Name = keyof typeof sizes
 
 export const entriesAt = (scale: Scale): number => 1000 * scale
+export const elementsAt = (scale: Scale): number => scale === 1 ? 100 : 10_000
+export const countersAt = (scale: Scale): number => scale === 1 ? 100 : 5000
 export const batchAt = (scale: Scale): number => 100 * scale
 export const storedAt = (scale: Scale): number => 5000 * scale
 
@@ -74,6 +77,8 @@ export const describeSize = (name: Name, scale: Scale): string =>
     batch: `${batchAt(scale)} at once`,
     entries: `${entriesAt(scale)} entries`,
     timers: `${batchAt(scale)} timers`,
+    elements: `${elementsAt(scale)} elements`,
+    counters: `${countersAt(scale)} counters`,
     stored: `beside ${storedAt(scale)} entries`
   })[sizes[name]]
 

@@ -20,6 +20,7 @@ export const Route = Schema.Struct({
 class RouteClass extends Schema.Class<RouteClass>("RouteClass")(Route.fields) {}
 
 const Names = Crdt.ORSet(Schema.String)
+const Tally = Crdt.ORMap({ key: Schema.String, value: Crdt.PNCounter })
 
 class Values extends ReplicatedMap.Service<Values>()("Values", { key: Schema.String, value: Route }) {}
 class Entries extends ReplicatedMap.Service<Entries>()("Entries", { key: Schema.String, value: Route }) {}
@@ -30,6 +31,7 @@ class ByStruct extends ReplicatedMap.Service<ByStruct>()("ByStruct", {
 }) {}
 class Counter extends ReplicatedCrdt.Service<Counter>()("Counter", { crdt: Crdt.PNCounter }) {}
 class Blocked extends ReplicatedCrdt.Service<Blocked>()("Blocked", { crdt: Names, maxValueSize: 500_000 }) {}
+class Votes extends ReplicatedCrdt.Service<Votes>()("Votes", { crdt: Tally }) {}
 class Online extends Presence.Service<Online>()("Online", {
   key: Schema.String,
   value: Schema.Struct({ device: Schema.String })
@@ -44,6 +46,7 @@ const App = Layer.mergeAll(
   ByStruct.layer,
   Counter.layer,
   Blocked.layer,
+  Votes.layer,
   Online.layer,
   Events.layer,
   Lease.layer(),
@@ -93,14 +96,19 @@ const maps = Effect.fnUntraced(function*(scale: Scale) {
 const crdts = Effect.fnUntraced(function*(scale: Scale) {
   const counter = yield* Counter
   const blocked = yield* Blocked
+  const votes = yield* Votes
   const add = (name: string) => blocked.update((state, writer) => Names.add(state, writer, name))
   const remove = (name: string) => blocked.update((state) => Names.remove(state, name))
-  for (let index = 0; index < Inputs.entriesAt(scale); index++) yield* add(keyAt(index))
+  const vote = (name: string) =>
+    votes.update((state, writer) => Tally.update(state, name, (count) => Crdt.PNCounter.increment(count, writer)))
+  for (let index = 0; index < Inputs.elementsAt(scale); index++) yield* add(keyAt(index))
+  for (let index = 0; index < Inputs.countersAt(scale); index++) yield* vote(keyAt(index))
   return {
     "add to a counter": repeat(() => counter.update((state, writer) => Crdt.PNCounter.increment(state, writer, 1))),
     "value of a counter": repeat(() => counter.value),
     "add to a set and remove": repeat(() => Effect.andThen(add("short"), remove("short"))),
-    "value of a set": repeat(() => blocked.value)
+    "value of a set": repeat(() => blocked.value),
+    "add to a counter in a map": repeat((index) => vote(hotKey(index)))
   } satisfies Operations
 })
 

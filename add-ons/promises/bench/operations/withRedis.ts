@@ -31,7 +31,8 @@ export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) 
     await Promise.all([...hotKeys.map((key) => set(key)), set("large", Inputs.largeRoute)])
     await redis.hSet("entries", hashOf(Inputs.smallRoute))
     await redis.hSet("online", hashOf({ device: "phone" }))
-    await redis.sAdd("blocked", keys)
+    await redis.sAdd("blocked", keys.slice(0, Inputs.elementsAt(scale)))
+    await redis.hSet("votes", Record.fromEntries(keys.slice(0, Inputs.countersAt(scale)).map((key) => [key, 1])))
     await subscriber.subscribe("heard", (text) => onMessage(JSON.parse(text)))
   })
 
@@ -62,6 +63,7 @@ export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) 
     "value of a counter": repeat(() => redis.get("counter")),
     "add to a set and remove": repeat(() => redis.sAdd("blocked", "short").then(() => redis.sRem("blocked", "short"))),
     "value of a set": repeat(() => redis.sMembers("blocked")),
+    "add to a counter in a map": repeat((index) => redis.hIncrBy("votes", hotKey(index), 1)),
     "set in presence": repeat((index) =>
       redis.hSet("online", hotKey(index), JSON.stringify({ device: `phone ${index}` }))
     ),
