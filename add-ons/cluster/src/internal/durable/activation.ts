@@ -241,7 +241,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + retention) })
       lookups.onCommit(receipt)
     }
-    const size = sizeOfOutcome(outcome) + (isFirstChange ? current.text.length : 0)
+    const size = sizeOfOutcome(outcome) + (isFirstChange ? current.frame.length + current.workSize : 0)
     group.size += size
     host.uncommitted += size
   }

@@ -18,8 +18,16 @@ import { idOf } from "../../names.ts"
  */
 const gracePeriod = "2 seconds"
 
-/** Runs the due work of an entity. If this loads the entity, its handlers get the given context. */
-type RunWork = (key: string, shard: ShardId, context: Context.Context<never>) => Effect.Effect<void, PersistenceError>
+/**
+ * Runs the due work of an entity. If this loads the entity, its handlers get the given context. Before each further
+ * part of a backlog, it asks `mayGoOn`.
+ */
+type RunWork = (
+  key: string,
+  shard: ShardId,
+  context: Context.Context<never>,
+  mayGoOn: () => boolean
+) => Effect.Effect<void, PersistenceError>
 
 /**
  * Returns a function that wakes an entity, if this runner has its shard.
@@ -45,9 +53,10 @@ export const makeWake = Effect.fnUntraced(function*(
     // Tell the runner that an interrupted wake-up can safely be repeated.
     if (activation !== undefined) activation.isDurable = true
     const endOfGrace = Effect.andThen(activation?.awaitRetirement ?? Effect.never, Effect.sleep(gracePeriod))
+    const mayGoOn = (): boolean => sharding.hasShardId(shardId) && activation?.isRetired() !== true
     return {
       [Wake._tag]: ({ payload }: Entity.Request<typeof Wake>) =>
-        Effect.raceFirst(runWork(payload.key, shardId, context), endOfGrace)
+        Effect.raceFirst(runWork(payload.key, shardId, context, mayGoOn), endOfGrace)
     }
   })
   // The cast is needed because the handler can also fail with `PersistenceError`. The receiver needs no limits, because

@@ -1,5 +1,5 @@
 /** The writes of an entity whose timers are due together. Each write has the whole row. */
-import { assert, it } from "@effect/vitest"
+import { assert, it, vi } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
@@ -66,4 +66,15 @@ it.effect("a call does not wait for the timers that would share a write", () =>
     const { ended, stored } = yield* call.pollUnsafe()!
     assert.isAtLeast(stored, ended)
     assert.isAtMost(stored, before + 4)
+  }))
+
+it.effect("timers that change the state encode the list of work only for a write", () =>
+  Effect.gen(function*() {
+    const { passUntil, written } = yield* start(1000)
+    const stringify = yield* Effect.acquireRelease(
+      Effect.sync(() => vi.spyOn(JSON, "stringify")),
+      (spy) => Effect.sync(() => spy.mockRestore())
+    )
+    yield* passUntil(() => written.length >= 4)
+    assert.lengthOf(stringify.mock.calls.filter(([value]) => value?.timers?.length > 0), 3)
   }))

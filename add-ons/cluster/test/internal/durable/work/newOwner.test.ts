@@ -61,17 +61,20 @@ const start = Effect.fnUntraced(function*({ areSuspects, count, onTask = Effect.
 
   const drafts: States.Drafts<null> = new Map()
   const state = States.make(activation, drafts)
+  const scheduled: Array<string> = []
   const wakeups = {
     crashes: Crashes.make(clock, { hasShards: false }),
     failing,
-    scheduleNext: () => {},
+    scheduleNext: (key: string) => {
+      scheduled.push(key)
+    },
     taskPlacesOf: () => undefined,
     register: () => Effect.void
   }
   const handlers = { state, onTimer: () => onTimer(state), onTask: () => onTask }
   const { runDueWork } = DueWork.make(activation, drafts, wakeups, handlers, { id: "shard", isHeld: () => true })
   const wake = Effect.tap(Effect.forkChild(runDueWork), settle)
-  return { activation, wake, writes, written }
+  return { activation, scheduled, wake, writes, written }
 })
 
 it.effect("a timer whose end is not stored yet does not run again in place of its task", () =>
@@ -118,4 +121,16 @@ it.effect("the flag isStarted shares its write with the waiting turns, and is st
     assert.notInclude(runs, false)
     // 128 turns and up to 192 flags are 320 changes. With 872 timers or more, 14 changes or more share a write.
     assert.isAtMost(written.length, Math.ceil(320 / 14))
+  }))
+
+it.effect("the timers that share a write search the list for the next work only once", () =>
+  Effect.gen(function*() {
+    const { scheduled, wake, writes } = yield* start({ count: 200, areSuspects: false, onTimer: () => Effect.void })
+    yield* writes.close
+    const running = yield* wake
+    yield* Effect.replicateEffect(settle, 10)
+    scheduled.length = 0
+    yield* writes.open
+    yield* Fiber.join(running)
+    assert.isAtMost(scheduled.length, 2)
   }))

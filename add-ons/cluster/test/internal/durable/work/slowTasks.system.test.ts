@@ -31,9 +31,10 @@ const makeHooks = () => {
   return { seen, gate, layer: Layer.merge(boxes(), hooks) }
 }
 
-/** Stores entities with one due task each, as a restart finds them. */
-const plant = Effect.fnUntraced(function*(count: number) {
-  const timers = [{ id: "t", at: 0, failures: 0, isTask: true, payload: { version: 1, data: null } }]
+/** Stores entities with due tasks, as a restart finds them. */
+const plant = Effect.fnUntraced(function*(count: number, tasksEach = 1) {
+  const task = { at: 0, failures: 0, isTask: true, payload: { version: 1, data: null } }
+  const timers = Array.from({ length: tasksEach }, (_, index) => ({ ...task, id: `t${index}` }))
   const value = JSON.stringify({ state: null, timers, history: { epoch: "", last: 0, trimmed: 0, deleted: 0 } })
   const row = { owner: "test", version: 1, value, calls: "[]", isEmpty: false, expires: 2 ** 50, shard: "default:1" }
   const keys = Array.from({ length: count }, (_, index) => `Hook/${index}`)
@@ -87,6 +88,39 @@ describe("tasks that hang", () => {
         yield* sim.on(owner, gate.open)
         yield* sim.advance("1 second")
         assert.strictEqual(seen.started, 4200)
+      }),
+      oneShard
+    )
+  })
+})
+
+describe("a backlog of one entity", () => {
+  it("loads its entity only once", () => {
+    const { gate, layer, seen } = makeHooks()
+    gate.openUnsafe()
+    inCluster(
+      layer,
+      Effect.fnUntraced(function*({ owner, sim }) {
+        yield* sim.on(owner, plant(1, 200))
+        yield* sim.advance("15 seconds")
+        assert.deepInclude(seen, { started: 200, loads: 1, inMemory: 0 })
+      }),
+      oneShard
+    )
+  })
+
+  it("starts no further task once its runner stops", () => {
+    const { gate, layer, seen } = makeHooks()
+    inCluster(
+      layer,
+      Effect.fnUntraced(function*({ owner, sim }) {
+        yield* sim.on(owner, plant(1, 200))
+        while (seen.started === 0) yield* sim.advance("500 millis")
+        yield* sim.on(owner, Effect.forkDetach(Effect.delay(gate.open, "1 second")))
+        yield* sim.stop(owner)
+        yield* sim.advance("3 seconds")
+        assert.isTrue(gate.isOpen())
+        assert.strictEqual(seen.started, 64)
       }),
       oneShard
     )
