@@ -60,9 +60,12 @@ type Index = SortedMap.SortedMap<string, DotsOfReplica>
 interface DotsOfReplica {
   readonly replica: Replica
   readonly count: number
-  /** The encoded keys, by the number of the dot. No operation puts a dot under several keys, but a decoded state can. */
-  readonly keys: SortedMap.SortedMap<number, ReadonlyArray<string>>
+  /** By the number of the dot. */
+  readonly keys: SortedMap.SortedMap<number, KeysOfDot>
 }
+
+/** How often a dot occurs under each encoded key. No operation repeats a dot, but a decoded state can, without limit. */
+type KeysOfDot = SortedMap.SortedMap<string, number>
 
 /** A map gets its index at the first use, and a join passes it on. So a whole state from a peer never needs one. */
 const indexes = new WeakMap<object, Index>()
@@ -74,9 +77,10 @@ const updateIndex = (index: Index, encoded: string, dot: Dot, change: 1 | -1): I
   const dots = SortedMap.get(index, name)
   const count = (dots?.count ?? 0) + change
   if (count === 0) return SortedMap.remove(index, name)
-  const before = SortedMap.get(dots?.keys, dot.counter) ?? []
-  const after = change > 0 ? before.concat(encoded) : before.toSpliced(before.indexOf(encoded), 1)
-  const keys = after.length === 0
+  const before = SortedMap.get(dots?.keys, dot.counter)
+  const uses = (SortedMap.get(before, encoded) ?? 0) + change
+  const after = uses === 0 ? SortedMap.remove(before, encoded) : SortedMap.set(before, encoded, uses)
+  const keys = after === undefined
     ? SortedMap.remove(dots?.keys, dot.counter)
     : SortedMap.set(dots?.keys, dot.counter, after)
   return SortedMap.set(index, name, { replica: dot, count, keys })
@@ -121,7 +125,7 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
     if (dots === undefined) SortedMap.forEach(map.children, (stored, encoded) => found.set(encoded, stored))
     for (const dot of dots ?? []) {
       const keysOfDot = SortedMap.get(SortedMap.get(indexOf(map), nameOf(dot))?.keys, dot.counter)
-      keysOfDot?.forEach((encoded) => found.set(encoded, SortedMap.get(map.children, encoded)!))
+      SortedMap.forEach(keysOfDot, (_, encoded) => found.set(encoded, SortedMap.get(map.children, encoded)!))
     }
     return found
   }
