@@ -5,7 +5,15 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Effect, Fiber, type Layer, Schema, type Scope, Stream } from "effect"
 import { HttpServerRequest, type HttpServerResponse } from "effect/http"
-import { assertEverywhere, crashAndStart, loadSample, runInBackground, settle, threeNodes } from "./support.ts"
+import {
+  assertEverywhere,
+  crashAndStart,
+  loadSample,
+  recordLines,
+  runInBackground,
+  settle,
+  threeNodes
+} from "./support.ts"
 
 const guide = "docs/presence.md"
 
@@ -37,19 +45,21 @@ const server = await loadSample<{
 describe("List the users of all processes", () => {
   const ownersOf = (user: string) =>
     OnlineUsers.use((users) => Effect.map(users.get(user), (entries) => entries.map(({ owner }) => owner)))
+  const { layer, linesOf } = recordLines(listing.App)
 
   it.simulation(
     "a user goes offline in a partition, and returns once, although her process has restarted in the meantime",
-    { nodes: ["node-1", "node-2"], gossip: { seeds: ["node-1", "node-2"] }, layer: listing.App },
+    { nodes: ["node-1", "node-2"], gossip: { seeds: ["node-1", "node-2"] }, layer },
     Effect.fn(function*(sim) {
-      const lines = yield* runInBackground(sim, "node-1", listing.program)
+      const lines = linesOf("node-1")
+      yield* runInBackground(sim, "node-1", listing.program)
       yield* runInBackground(sim, "node-2", listing.program)
       yield* settle(sim)
       assert.sameMembers(lines.splice(0), ["ada is online at node-1", "grace is online at node-2"])
 
       const partition = yield* sim.partition(["node-2"])
       yield* crashAndStart(sim, "node-2")
-      const linesAfterRestart = yield* runInBackground(sim, "node-2", listing.program)
+      yield* runInBackground(sim, "node-2", listing.program)
       yield* sim.advance("1 minute")
       assert.deepStrictEqual(lines.splice(0), ["grace is no longer online at node-2"])
       // The new process has reached no seed node, so it has gone on without the entries of node-1.
@@ -58,7 +68,7 @@ describe("List the users of all processes", () => {
       yield* partition.heal
       yield* settle(sim)
       assert.deepStrictEqual(lines, ["grace is online at node-2"])
-      assert.deepStrictEqual(linesAfterRestart, ["grace is online at node-2", "ada is online at node-1"])
+      assert.deepStrictEqual(linesOf("node-2"), ["grace is online at node-2", "ada is online at node-1"])
       yield* assertEverywhere(sim, ownersOf("ada"), ["node-1"])
       yield* assertEverywhere(sim, OnlineUsers.use((users) => users.of("node-2")), [
         { owner: "node-2", key: "grace", value: { device: "phone" } }

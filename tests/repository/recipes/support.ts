@@ -5,7 +5,7 @@
  */
 import type { Simulation } from "@effect-gossip/testkit"
 import { assert } from "@effect/vitest"
-import { Console, Effect } from "effect"
+import { Console, Effect, Layer } from "effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { extract } from "../../support/doctest.ts"
@@ -59,6 +59,22 @@ export const assertEverywhere = Effect.fnUntraced(function*<R, A, E, R2>(
   for (const name of sim.running()) assert.deepStrictEqual(yield* sim.on(name, read), expected, `at ${name}`)
 })
 
+const recorderOf = (lines: Array<string>) => ({ ...console, log: (line: unknown) => void lines.push(String(line)) })
+
+/** Returns the option `layer` for an application that prints, and a function that returns the lines of a node's latest process. */
+export const recordLines = <A, R>(app: Layer.Layer<A, never, R>) => {
+  const lines = new Map<string, Array<string>>()
+  const layer = ({ name }: { readonly name: string }) =>
+    Layer.provide(
+      app,
+      Layer.sync(Console.Console, () => {
+        lines.set(name, [])
+        return recorderOf(lines.get(name)!)
+      })
+    )
+  return { layer, linesOf: (name: string): Array<string> => lines.get(name)! }
+}
+
 /** Runs a program in the background of a node. Returns the array to which the program prints its lines. */
 export const runInBackground = Effect.fnUntraced(function*<R, E, R2>(
   sim: Simulation.Simulation<R>,
@@ -66,7 +82,6 @@ export const runInBackground = Effect.fnUntraced(function*<R, E, R2>(
   program: Effect.Effect<unknown, E, R2>
 ) {
   const lines: Array<string> = []
-  const recorder = { ...console, log: (line: unknown) => void lines.push(String(line)) }
-  yield* sim.on(name, Effect.forkScoped(Effect.provideService(program, Console.Console, recorder)))
+  yield* sim.on(name, Effect.forkScoped(Effect.provideService(program, Console.Console, recorderOf(lines))))
   return lines
 })

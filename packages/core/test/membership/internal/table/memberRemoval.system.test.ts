@@ -126,11 +126,11 @@ describe("dead members and members that have left", () => {
 
 describe("reconnect attempts", () => {
   /** Counts the reconnect attempts of one node in 2000 intervals, to members that have been missing for a long time. */
-  const tries = (options: { readonly live: number; readonly dead: number; readonly seeds: number }) => {
+  const tries = (options: { readonly live: number; readonly dead: number; readonly seeds: ReadonlyArray<number> }) => {
     const intervals = 2000
     const node = new SwimNode({
       settings: { ...idle, reconnectInterval: 30_000, syncInterval: 1000 * day, deadRetention: 365 * day },
-      seeds: Array.from({ length: options.seeds }, (_, i) => addressOf(500 + i))
+      seeds: options.seeds.map((index) => addressOf(index))
     })
     for (let i = 1; i <= options.live + options.dead; i++) node.receive(peer(i).alive)
     for (let i = options.live + 1; i <= options.live + options.dead; i++) node.receive(peer(i).dead)
@@ -150,23 +150,29 @@ describe("reconnect attempts", () => {
   }
 
   it("in each interval, a node tries to reconnect with a probability of missing members / live members", () => {
-    const { rate, tried } = tries({ live: 10, dead: 2, seeds: 0 })
+    const { rate, tried } = tries({ live: 10, dead: 2, seeds: [] })
     assert.deepStrictEqual([...tried.keys()].sort(), [addressOf(11), addressOf(12)].sort())
     assert.closeTo(rate, 0.2, 0.04)
   })
 
   it("a reconnect attempt also tries seeds that are not live members", () => {
-    const { rate, tried } = tries({ live: 8, dead: 1, seeds: 1 })
+    const { rate, tried } = tries({ live: 8, dead: 1, seeds: [1, 500] })
     assert.deepStrictEqual([...tried.keys()].sort(), [addressOf(9), addressOf(500)].sort())
     assert.closeTo(rate, 0.25, 0.04)
   })
 
+  it("a cluster without a live seed tries its seed in almost each interval, and a dead member seldom", () => {
+    const { tried } = tries({ live: 8, dead: 1, seeds: [500] })
+    assert.isAbove(tried.get(addressOf(500))! / 2000, 0.9)
+    assert.closeTo(tried.get(addressOf(9))! / 2000, 0.125, 0.04)
+  })
+
   it("a reconnect attempt takes place in each interval if there are more missing members than live ones", () => {
-    assert.closeTo(tries({ live: 2, dead: 3, seeds: 0 }).rate, 1, 0.001)
+    assert.closeTo(tries({ live: 2, dead: 3, seeds: [] }).rate, 1, 0.001)
   })
 
   it("a reconnect attempt does not take place while no member is missing", () => {
-    assert.strictEqual(tries({ live: 3, dead: 0, seeds: 0 }).rate, 0)
+    assert.strictEqual(tries({ live: 3, dead: 0, seeds: [] }).rate, 0)
   })
 
   it("a reconnect attempt skips members that have left, and dead members whose address has been reused", () => {
