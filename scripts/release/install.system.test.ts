@@ -67,14 +67,14 @@ describe("the install from git", () => {
     timeout
   )
 
-  it.live("builds with the registry of the project's .npmrc", () =>
+  it.live("builds with the registry and the token of the project's .npmrc", () =>
     Effect.gen(function*() {
       const upstream = (yield* run("npm", ["config", "get", "registry"])).trim()
-      const clients = new Set<string>()
+      const tokens = new Map<string, string | undefined>()
       // npx gets pnpm from here. Each request of pnpm fails, which ends the build.
       const registry = Http.createServer(({ headers, url }, response) => {
         const client = headers["user-agent"]!.split("/")[0]!
-        clients.add(client)
+        tokens.set(client, headers.authorization)
         if (client === "pnpm") response.writeHead(404).end()
         else response.writeHead(302, { location: new URL(`.${url}`, upstream).href }).end()
       })
@@ -85,14 +85,15 @@ describe("the install from git", () => {
         () => Effect.sync(() => registry.close())
       )
       const { port } = registry.address() as AddressInfo
-      const cwd = yield* makeProject({ ".npmrc": `registry=http://127.0.0.1:${port}/\n` })
+      const address = `//127.0.0.1:${port}/`
+      const cwd = yield* makeProject({ ".npmrc": `registry=http:${address}\n${address}:_authToken=\${TOKEN}\n` })
       const empty = yield* makeProject()
       const child = yield* startCommand(process.execPath, [installer], {
         cwd,
-        env: { pnpm_config_store_dir: empty, pnpm_config_cache_dir: empty }
+        env: { pnpm_config_store_dir: empty, pnpm_config_cache_dir: empty, TOKEN: "secret" }
       })
       assert.strictEqual(yield* child.ended, 1)
-      assert.include([...clients], "pnpm")
+      assert.strictEqual(tokens.get("pnpm"), "Bearer secret")
     }).pipe(Effect.provide(NodeServices.layer)), timeout)
 
   it.live("restores a project whose install fails", () =>

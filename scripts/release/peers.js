@@ -22,7 +22,7 @@ export const checkPeer = (name, needed) => {
 export const rangeOfPeer = (manifest, name, needed) => {
   const own = dependencyOf(manifest, name)
   // npm refuses a dependency that differs from its override, unless that is a reference such as `$effect`.
-  const override = manifest.overrides?.[name]
+  const override = manifest.overrides?.[name]?.["."] ?? manifest.overrides?.[name]
   const isOverridden = typeof override === "string" && !override.startsWith("$")
   if (isOverridden || own?.includes(":")) {
     checkPeer(name, needed)

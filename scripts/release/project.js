@@ -47,16 +47,23 @@ const managerOf = (folder) => {
     managers.find(({ files }) => files.some((file) => Fs.existsSync(Path.join(folder, file))))
 }
 
-const isWorkspaceRoot = (folder) =>
-  Fs.existsSync(Path.join(folder, "pnpm-workspace.yaml")) || readManifest(folder)?.workspaces !== undefined
+/** A project below the root of a workspace need not be a member of it. */
+const isWorkspaceOf = (project, folder) => {
+  if (Fs.existsSync(Path.join(folder, "pnpm-workspace.yaml"))) return managerOf(project)?.name !== "npm"
+  const workspaces = readManifest(folder)?.workspaces
+  if (workspaces === undefined || folder === project) return workspaces !== undefined
+  const globs = Array.isArray(workspaces) ? workspaces : workspaces.packages ?? []
+  const matches = (glob) => Path.matchesGlob(Path.relative(folder, project), Path.join(glob.replace(/^!/, ""), "."))
+  return globs.findLast(matches)?.startsWith("!") === false
+}
 
-const findWorkspaceRoot = (folder) => {
-  if (isWorkspaceRoot(folder)) return folder
-  return folder === Path.dirname(folder) ? undefined : findWorkspaceRoot(Path.dirname(folder))
+const findWorkspaceRoot = (project, folder = project) => {
+  if (isWorkspaceOf(project, folder)) return folder
+  return folder === Path.dirname(folder) ? undefined : findWorkspaceRoot(project, Path.dirname(folder))
 }
 
 /**
- * Returns the package manager of a project or of its workspace, the files that it can change in both, and the relative
+ * Returns the package manager of a project or of its workspace, what it can change in both, and the relative
  * path of the folder `vendor`. A new project gets the one that has started this program.
  */
 export const findManager = (project) => {
@@ -69,7 +76,8 @@ export const findManager = (project) => {
   // npm fails with ERESOLVE if two members of a workspace have the same package from different files.
   const owner = manager.name === "npm" ? workspace ?? project : project
   const vendor = `${Path.relative(project, owner).replaceAll(Path.sep, "/") || "."}/vendor`
-  return { ...manager, files, vendor, isInWorkspace: workspace !== undefined }
+  const modules = folders.map((folder) => Path.join(folder, "node_modules"))
+  return { ...manager, files, modules, vendor, isInWorkspace: workspace !== undefined }
 }
 
 /** Returns the version of a package in the project or its workspace, or `undefined` if neither has installed it. */
@@ -78,9 +86,17 @@ export const installedVersionOf = (name, project) =>
     .map((folder) => readManifest(Path.join(folder, "node_modules", name))?.version)
     .find((version) => version !== undefined)
 
-/** Returns the path of the project's `.npmrc`, or `undefined`. Like npm, it prefers that of the workspace. */
-export const findNpmrc = (project) =>
-  [findWorkspaceRoot(project) ?? project, project].map((folder) => Path.join(folder, ".npmrc")).find(Fs.existsSync)
+/**
+ * Returns the project's `.npmrc` as npm reads it: that of the workspace comes first, and variables are expanded, which
+ * pnpm would not do. Its paths become absolute, so that the text works in another folder.
+ */
+export const readNpmrc = (project) => {
+  const folder = [findWorkspaceRoot(project) ?? project, project].find((it) => Fs.existsSync(Path.join(it, ".npmrc")))
+  if (folder === undefined) return ""
+  return Fs.readFileSync(Path.join(folder, ".npmrc"), "utf8")
+    .replaceAll(/\$\{(\w+)\??\}/g, (reference, name) => process.env[name] ?? reference)
+    .replaceAll(/(?<=\b(?:ca|cert|key)file *= *["']?)[\w.][^"'\r\n]*/g, (path) => Path.resolve(folder, path))
+}
 
 /** Remembers files, or their absence, and can put them back. */
 export class Snapshot {

@@ -4,11 +4,11 @@ import { spawn } from "node:child_process"
 export const say = (text) => process.stdout.write(`${text}\n`)
 
 /** Runs a command in the shell. It shows the output only after a failure, and a dot every two seconds until then. */
-export const run = (title, command, cwd) =>
+export const run = (title, command, cwd, env = process.env) =>
   new Promise((resolve, reject) => {
     process.stdout.write(`${title} `)
     const dots = setInterval(() => process.stdout.write("."), 2000)
-    const child = spawn(command, { cwd, shell: true, stdio: ["ignore", "pipe", "pipe"] })
+    const child = spawn(command, { cwd, env, shell: true, stdio: ["ignore", "pipe", "pipe"] })
     const output = []
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => output.push(chunk))
     // With these listeners, a signal ends only the command. Its failure then restores the project.

@@ -1,4 +1,5 @@
 /** Saves built packages in the folder `vendor` of the current project, and installs them. `install.js` says why it is JavaScript. */
+import { spawnSync } from "node:child_process"
 import { createHash } from "node:crypto"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
@@ -25,10 +26,21 @@ const keepTarballsInGit = (vendor, snapshot) => {
   Fs.appendFileSync(file, rules === "" ? `${rule}\n` : `\n${rule}\n`)
 }
 
+/** The package manager has succeeded, so it does not restore `node_modules` by itself if a version does not fit. */
+const checkInstalledPeers = async (peers, manager, snapshot) => {
+  try {
+    for (const [name, needed] of Object.entries(peers)) checkPeer(name, needed)
+  } catch (error) {
+    snapshot.restore()
+    if (manager.modules.some(Fs.existsSync)) await run("Restoring node_modules", manager.install, process.cwd())
+    throw error
+  }
+}
+
 /** Installs the list that `tarballs.ts` has written. Each file that may change is first added to `snapshot`. */
 export const install = async ({ folder, packages, peers }, manager, snapshot) => {
   const { vendor } = manager
-  for (const path of [vendor, "node_modules"]) snapshot.keepAbsence(path)
+  for (const path of [vendor, ...manager.modules]) snapshot.keepAbsence(path)
   for (const path of ["package.json", ...manager.files]) snapshot.keep(path)
   Fs.mkdirSync(vendor, { recursive: true })
   keepTarballsInGit(vendor, snapshot)
@@ -51,9 +63,13 @@ export const install = async ({ folder, packages, peers }, manager, snapshot) =>
     say(`3/3 Saved the packages in vendor, and added them to package.json. To install them, run: ${manager.install}`)
   } else {
     await run(`3/3 Installing with ${manager.name}`, manager.install, process.cwd())
-    for (const [name, needed] of Object.entries(peers)) checkPeer(name, needed)
+    await checkInstalledPeers(peers, manager, snapshot)
     say("Installed effect-gossip.")
   }
+  // No rule inside a folder helps if git ignores the folder itself.
+  const tarballs = `${vendor}/effect-gossip-*.tgz`
+  const isIgnored = spawnSync("git", ["check-ignore", "--no-index", tarballs]).status === 0
+  if (isIgnored) say(`git ignores the folder ${vendor}. To add the packages, run: git add --force ${tarballs}`)
   for (const tarball of replaced) {
     const mayBeInUse = manager.isInWorkspace || JSON.stringify(manifest).includes(tarball)
     if (mayBeInUse) say(`Delete ${tarball} if nothing else needs it.`)

@@ -16,12 +16,20 @@ const tested: string = readJson(root, "node_modules/effect/package.json").versio
 const program = `
   import { findManager, Snapshot } from "${new URL("project.js", import.meta.url)}"
   import { install } from "${new URL("vendor.js", import.meta.url)}"
-  await install(JSON.parse(process.argv[1]), findManager(process.cwd()), new Snapshot())`
+  const snapshot = new Snapshot()
+  await install(JSON.parse(process.argv[1]), findManager(process.cwd()), snapshot).catch((error) => {
+    snapshot.restore()
+    throw error
+  })`
 
 /** Installs the packages `core` and `node` of a version, of which the second is a peer of the first. */
 const install = Effect.fnUntraced(function*(cwd: string, version: string, peers: Record<string, string> = {}) {
   const folder = yield* makeProject({
-    "core/package.json": JSON.stringify({ name: "@effect-gossip/core", version, peerDependencies: peers }),
+    "core/package.json": JSON.stringify({
+      name: "@effect-gossip/core",
+      version,
+      peerDependencies: { effect: peers["effect"] }
+    }),
     "node/package.json": JSON.stringify({
       name: "@effect-gossip/node",
       version,
@@ -34,7 +42,7 @@ const install = Effect.fnUntraced(function*(cwd: string, version: string, peers:
     file: `effect-gossip-${name}-${version}.tgz`
   }))
   const list = JSON.stringify({ folder, packages, peers })
-  yield* run(process.execPath, ["--input-type=module", "--eval", program, list], { cwd, env })
+  return yield* run(process.execPath, ["--input-type=module", "--eval", program, list], { cwd, env })
 })
 
 describe("the install from vendor", () => {
@@ -58,6 +66,36 @@ describe("the install from vendor", () => {
       }
     }).pipe(Effect.provide(NodeServices.layer)), timeout)
 
+  it.live.each([
+    { file: "package.json", text: `{ "workspaces": ["apps/*"] }` },
+    { file: "pnpm-workspace.yaml", text: "packages: [apps/*]" }
+  ])("stays inside a project that is no member of the workspace in $file", ({ file, text }) =>
+    Effect.gen(function*() {
+      const workspace = yield* makeProject({ [file]: text, "tool/package.json": "{}", "tool/package-lock.json": "{}" })
+      yield* install(Path.join(workspace, "tool"), "1.0.0")
+      assert.sameMembers(Fs.readdirSync(workspace), [file, "tool"])
+    }).pipe(Effect.provide(NodeServices.layer)), timeout)
+
+  it.live("says how to commit a folder vendor that git ignores", () =>
+    Effect.gen(function*() {
+      const cwd = yield* makeProject({ ".gitignore": "vendor/\n", "yarn.lock": "" })
+      yield* run("git", ["init"], { cwd })
+      assert.include(yield* install(cwd, "1.0.0"), "git add --force ./vendor/effect-gossip-*.tgz")
+    }).pipe(Effect.provide(NodeServices.layer)), timeout)
+
+  it.live("removes the packages again if the installed version of a peer does not fit", () =>
+    Effect.gen(function*() {
+      const cwd = yield* makeProject({
+        "package.json": `{ "dependencies": { "peer": "file:peer" } }`,
+        "peer/package.json": `{ "name": "peer", "version": "1.0.0" }`,
+        "package-lock.json": `{ "lockfileVersion": 3, "packages": { "": {} } }`,
+        "node_modules/.keep": ""
+      })
+      const { message } = yield* Effect.flip(install(cwd, "1.0.0", { peer: "~2.0.0" }))
+      assert.include(message, "This project uses peer 1.0.0")
+      assert.isFalse(Fs.existsSync(Path.join(cwd, "node_modules/@effect-gossip/core")))
+    }).pipe(Effect.provide(NodeServices.layer)), timeout)
+
   const catalog = (range: string) => ({
     "package.json": `{ "dependencies": { "effect": "catalog:" } }`,
     "pnpm-workspace.yaml": `catalog:\n  effect: ${range}\n`
@@ -73,6 +111,7 @@ describe("the install from vendor", () => {
       range: tested
     },
     { project: "only an override", files: npm({ overrides: { effect: tested } }), range: tested },
+    { project: "a nested override", files: npm({ overrides: { effect: { ".": tested } } }), range: tested },
     { project: "an older version", files: npm({ dependencies: { effect: "4.0.0" } }), range: `~${tested}` }
   ])("leaves a project with $project of Effect with the range $range", ({ files, range }) =>
     Effect.gen(function*() {
