@@ -178,8 +178,8 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
         ttl: "replication#let-entries-expire",
         "how do I rotate my key": "security#rotate-the-key",
         ...(hasAddOns && {
-          tasks: "add-ons/actors#send-the-mail-from-a-task",
-          timer: "add-ons/actors#accept-a-bid-and-set-a-deadline"
+          tasks: "add-ons/cluster/actors#send-the-mail-from-a-task",
+          timer: "add-ons/cluster/actors#accept-a-bid-and-set-a-deadline"
         })
       }
       for (const [query, section] of Object.entries(firstResults)) {

@@ -28,11 +28,11 @@ const unlisted = [
   "applicationBuild.ts:Conditions",
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
-  "dotStore.ts:Child",
+  "dotMap.ts:Child",
+  "sortedMap.ts:SortedMap",
   "codec.ts:Unreadable",
   "synchronous.ts:Finished",
-  "deployment.ts:Deployment",
-  "variables.ts:Change"
+  "deployment.ts:Deployment"
 ]
 
 const app = await Application.bootstrapWithPlugins({
