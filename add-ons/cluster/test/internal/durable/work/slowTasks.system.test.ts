@@ -94,6 +94,33 @@ describe("tasks that hang", () => {
   })
 })
 
+describe("entities that always have a running task", () => {
+  it("take turns with the entities beyond the limit", () => {
+    const served = new Set<string>()
+    const hooks = Hooks.toLayer(() => ({
+      Deliver: () => Effect.void,
+      Arm: () => Effect.void,
+      onTimer: () => Effect.void
+    }), {
+      onTask: Effect.fnUntraced(function*({ entityId, finish, id }) {
+        served.add(entityId)
+        // The two tasks of an entity never end at the same time.
+        yield* Effect.sleep(id === "t0" ? "10 seconds" : "20 seconds")
+        return finish((state) => state.addTask(null))
+      })
+    })
+    inCluster(
+      Layer.merge(boxes(), hooks),
+      Effect.fnUntraced(function*({ owner, sim }) {
+        yield* sim.on(owner, plant(2060, 2))
+        yield* sim.advance("30 seconds")
+        assert.strictEqual(served.size, 2060)
+      }),
+      oneShard
+    )
+  })
+})
+
 describe("a backlog of one entity", () => {
   it("loads its entity only once", () => {
     const { gate, layer, seen } = makeHooks()
