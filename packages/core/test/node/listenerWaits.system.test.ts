@@ -57,6 +57,13 @@ describe("the deadline", () => {
     Effect.map(ready, () => assert.strictEqual(last.size, 200))
   )
 
+  const besideWorker = new Set<number>()
+  joins(
+    "begins anew after the build, although a worker that a layer has forked awaits readiness",
+    Effect.all([listen(40), Effect.forkScoped(ready), Effect.sleep("7 seconds"), listen(40, besideWorker)]),
+    Effect.map(ready, () => assert.strictEqual(besideWorker.size, 200))
+  )
+
   const openRooms = Readiness.Readiness.use(({ add }) => add("synced room", "a connection has opened a map")).pipe(
     Effect.andThen(Effect.sleep("100 millis")),
     Effect.scoped,
