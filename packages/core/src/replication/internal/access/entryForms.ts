@@ -22,7 +22,7 @@ const asStored = (stored: Uint8Array): object => ({ $stored: Base64.encode(store
 const isStored = (json: unknown): json is { readonly $stored: unknown } =>
   Predicate.hasProperty(json, "$stored") && Object.keys(json).length === 1
 
-/** A string of a plain value, or the name of one of its fields. */
+/** A leaf of a plain value, or the name of a field. `text` is empty for a leaf that is neither a string nor a `bigint`. */
 interface Text {
   /** The elements of an array share a path, because a schema or an edit can move them. */
   readonly path: string
@@ -31,9 +31,11 @@ interface Text {
 }
 
 const textsIn = (value: unknown, path = ""): ReadonlyArray<Text> => {
-  if (typeof value === "string") return [{ path, text: value, isName: false }]
+  if (typeof value === "string" || typeof value === "bigint") return [{ path, text: `${value}`, isName: false }]
   if (Array.isArray(value)) return value.flatMap((element) => textsIn(element, `${path}[]`))
-  if (!Predicate.isObject(value) || Predicate.isUint8Array(value)) return []
+  if (!Predicate.isObject(value) || Predicate.isUint8Array(value) || Predicate.isDate(value)) {
+    return [{ path, text: "", isName: false }]
+  }
   return Object.entries(value).flatMap(([name, field]) => [
     { path, text: name, isName: true },
     ...textsIn(field, `${path}["${name}"]`)

@@ -47,10 +47,22 @@ describe("a number", () => {
     }
   )
 
+  it("in a string is refused if the schema would store it as a rounded number", () => {
+    const Id = Schema.Union([Schema.Finite, Schema.FiniteFromString])
+    const long = "1234567890123456789"
+    expect(problemOf(store(Id, `"${long}"`))).toContain(`would change ${long}`)
+    expect(problemOf(store(Schema.Struct({ id: Id }), `{"id":"${long}"}`))).toContain(`would change ${long}`)
+    expect(problemOf(store(Schema.Array(Id), `["${long}"]`))).toContain(`would change ${long}`)
+  })
+
   it("in a string passes if the schema changes only its spelling", () => {
     assert.deepStrictEqual(store(Schema.FiniteFromString, `"1.50"`), Result.succeed("1.5"))
     const long = "1234567890123456789"
     assert.deepStrictEqual(store(Schema.BigIntFromString, `"0${long}"`), Result.succeed(long))
+    const Id = Schema.Union([Schema.BigInt, Schema.BigIntFromString])
+    for (const text of [`"${long}"`, `{"$bigint":"${long}"}`]) {
+      assert.strictEqual(problemOf(store(Id, text)), "accepted")
+    }
     assert.strictEqual(problemOf(store(Schema.BigDecimalFromString, `"0.${long}0"`)), "accepted")
   })
 
@@ -93,6 +105,8 @@ describe("a time", () => {
     const text = `{"note":"2030-02-30","until":"2030-02-31"}`
     expect(problemOf(store(schema, text))).toContain("would change 2030-02-31")
     expect(problemOf(store(schema, text.replace("02-30", "02-31")))).toContain("would change 2030-02-31")
+    const either = Schema.Array(Schema.Union([Schema.Date, Schema.DateFromString]))
+    expect(problemOf(store(either, `["2030-02-31"]`))).toContain("would change 2030-02-31")
   })
 })
 
