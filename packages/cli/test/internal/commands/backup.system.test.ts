@@ -2,7 +2,7 @@ import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { describe, expect, it } from "vitest"
 import { backUpAndRestore, sorted } from "../../backupScenario.ts"
-import { makeMachine, parseLines, patient } from "../../gateways.ts"
+import { gatewayProgram, makeMachine, parseLines, patient } from "../../gateways.ts"
 
 /** Version 1 of the format. It must stay readable, so never change this file. */
 const version1 = Path.join(import.meta.dirname, "../../fixtures/backup.v1.jsonl")
@@ -23,6 +23,18 @@ describe("backup", { timeout: 240_000 }, () => {
     expect(silent).toMatchObject({ code: 1, err: expect.stringContaining("did not answer") })
     expect(Fs.readdirSync(path("out"))).toEqual(["old"])
   })
+
+  it.skipIf(process.platform === "win32")(
+    "fails if the sync of its folder fails, unless the system has none",
+    async () => {
+      const command = Path.join(import.meta.dirname, "../../fixtures/failingFolderSync.ts")
+      const { path, run, start, succeed } = makeMachine(gatewayProgram, command)
+      await start()
+      for (const code of ["EIO", "ENOTSUP"]) Fs.mkdirSync(path(code))
+      expect(await run("backup", "EIO/monday")).toMatchObject({ code: 1, err: expect.stringContaining("Cannot write") })
+      await succeed("backup", "ENOTSUP/monday")
+    }
+  )
 
   it("asks no node that starts or stops, and names it", async () => {
     const { run, start, succeed } = makeMachine(Path.join(import.meta.dirname, "../../fixtures/collections.ts"))
