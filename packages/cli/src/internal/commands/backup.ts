@@ -8,7 +8,7 @@ import type { Scope } from "effect/Scope"
 import { randomUUID } from "node:crypto"
 import { existsSync, promises as Fs } from "node:fs"
 import { dirname } from "node:path"
-import { awaitRepairs, findDead, findDetached, findServingCluster } from "../data/backupSources.ts"
+import { catchUp, findDead, findDetached, findServingCluster } from "../data/backupSources.ts"
 import { backupVersion, type Footer, type Header } from "../data/dataFile.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
@@ -62,22 +62,31 @@ const openFile = Effect.fnUntraced(function*(path: string): Effect.fn.Return<Sin
   }
 })
 
-/** Exports a map, and returns the node that has sent it. If a node stops before its first line, another one is asked. */
+/**
+ * Exports a map, and returns the node that has sent it. If a node stops before its first line, another one is asked.
+ *
+ * @param ahead gains the members whose data the export may lack. They are not asked again, because each could cost a timeout
+ */
 const save = Effect.fnUntraced(function*(
   cluster: LocalNodes.Cluster,
   name: string,
+  ahead: Set<string>,
   write: Sink["write"]
 ): Effect.fn.Return<LocalNodes.LocalNode, Failure> {
   const node = yield* LocalNodes.nodeWith(cluster, name)
+  const missed = yield* catchUp(node, name, cluster.members.filter((member) => !ahead.has(member.name)))
   let hasWritten = false
   const result = yield* Effect.result(LocalNodes.ask(node, { _tag: "Export", name }, (lines) => {
     hasWritten = true
     return write(lines)
   }))
-  if (Result.isSuccess(result)) return node
+  if (Result.isSuccess(result)) {
+    for (const member of missed) ahead.add(member)
+    return node
+  }
   const localNodes = cluster.localNodes.filter((other) => other !== node && other.copies.get(name)?.isSynced)
   if (hasWritten || localNodes.length === 0) return yield* result.failure
-  return yield* save({ ...cluster, localNodes }, name, write)
+  return yield* save({ ...cluster, localNodes }, name, ahead, write)
 })
 
 export const backup = Command.make(
@@ -89,7 +98,7 @@ export const backup = Command.make(
   Effect.fnUntraced(
     function*({ file, ...flags }) {
       const sink = file === "-" ? standardOutput : yield* openFile(file)
-      const { ahead, cluster } = yield* awaitRepairs(findServingCluster(flags), flags.timeout * 1000)
+      const cluster = yield* findServingCluster(flags)
       const names = LocalNodes.allNames(cluster)
       const [first] = yield* Effect.forEach(names, (name) => LocalNodes.nodeWith(cluster, name))
       if (first === undefined) return yield* problem("The members have no map.", "Wait until a node is ready.")
@@ -104,10 +113,11 @@ export const backup = Command.make(
       }
       yield* sink.write([JSON.stringify(header)])
       let count = 0
+      const ahead = new Set<string>()
       const sources = yield* Effect.scoped(Effect.gen(function*() {
         const advance = yield* showProgress("Saved", file === "-")
         return yield* Effect.forEach(names, (name) =>
-          save(cluster, name, (lines) => {
+          save(cluster, name, ahead, (lines) => {
             count += lines.length
             advance(lines.length)
             return sink.write(lines)

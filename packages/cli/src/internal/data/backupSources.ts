@@ -1,6 +1,5 @@
 /** Chooses the nodes from which a backup reads, and finds the members whose data it may lack. */
 import type * as Overview from "@effect-gossip/core/Overview"
-import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type { Failure } from "../failure.ts"
@@ -60,36 +59,23 @@ export const findServingCluster = Effect.fnUntraced(
   }
 )
 
-/** Returns the members whose copy of a map differs, if the node that would send this map is still repairing its own. */
-const findAhead = (cluster: LocalNodes.Cluster, name: string): Effect.Effect<ReadonlyArray<string>, Failure> =>
-  Effect.map(LocalNodes.nodeWith(cluster, name), (node) => {
-    const { digest, lag = 0 } = node.copies.get(name)!
-    const differs = (copy: LocalNodes.Copy | undefined): boolean => copy?.isSynced === true && copy.digest !== digest
-    return lag === 0 ? [] : cluster.members.filter(({ copies }) => differs(copies.get(name))).map(({ name }) => name)
-  })
-
 /**
- * After a partition or a stall, a node is live again before it has the writes that became stable without it. So this repeats
- * `find` until each map has been seen caught up once. After `timeout` milliseconds, it returns the members that are still ahead.
+ * Lets a node fetch a map from each of the members whose copy may differ, and returns those for which that has failed. After a
+ * partition or a stall, a node is live again before it has the writes that became stable without it, and does not know that.
  */
-export const awaitRepairs = Effect.fnUntraced(function*(
-  find: Effect.Effect<LocalNodes.Cluster, Failure>,
-  timeout: number
-): Effect.fn.Return<{ readonly cluster: LocalNodes.Cluster; readonly ahead: ReadonlyArray<string> }, Failure> {
-  const deadline = (yield* Clock.currentTimeMillis) + timeout
-  const caughtUp = new Set<string>()
-  while (true) {
-    const cluster = yield* find
-    const ahead: Array<string> = []
-    for (const name of LocalNodes.allNames(cluster).filter((name) => !caughtUp.has(name))) {
-      const members = yield* findAhead(cluster, name)
-      if (members.length === 0) caughtUp.add(name)
-      ahead.push(...members)
-    }
-    if (ahead.length === 0 || (yield* Clock.currentTimeMillis) >= deadline) return { cluster, ahead }
-    yield* Effect.sleep("200 millis")
+export const catchUp = (
+  node: LocalNodes.LocalNode,
+  name: string,
+  members: ReadonlyArray<LocalNodes.Member>
+): Effect.Effect<ReadonlyArray<string>> => {
+  const mayDiffer = (member: LocalNodes.Member): boolean => {
+    const copy = member.copies.get(name)
+    if (member.name === node.name || copy === undefined || copy.isSynced === false) return false
+    return copy.digest === undefined || copy.digest !== node.copies.get(name)?.digest
   }
-})
+  const differing = members.filter(mayDiffer).map((member) => member.name)
+  return Effect.filter(differing, (member) => Effect.isFailure(LocalNodes.ask(node, { _tag: "CatchUp", name, member })))
+}
 
 /** Returns the members that `doctor` reports as dead, and those that it calls unresponsive after their death. */
 export const findDead = ({ problems, unresponsive }: Overview.Document): ReadonlyArray<string> => [

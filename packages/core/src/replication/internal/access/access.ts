@@ -29,7 +29,7 @@ export interface Handled {
 }
 
 export type Handle = (
-  request: Exclude<Request, { readonly _tag: "AwaitStable" }>,
+  request: Exclude<Request, { readonly _tag: "AwaitStable" | "CatchUp" }>,
   send: Send
 ) => Effect.Effect<Handled, Refused>
 
@@ -74,6 +74,10 @@ export const register = (
         yield* orRefuse(awaitStable(name, collection.progress(lastVersion), { timeout: request.timeout }))
       }
       return nothing
+    }
+    if (request._tag === "CatchUp") {
+      const { _tag } = yield* collection.catchUpWith(request.member)
+      return _tag === "Complete" ? nothing : yield* refuse(`it could not fetch all of ${name} from ${request.member}`)
     }
     const handling = handle(request, send)
     const { outcome, version } = yield* isWrite(request) ? Effect.onExit(handling, logWrite) : handling

@@ -86,6 +86,8 @@ export const Request = Schema.TaggedUnion({
     allowUnreadable: Schema.Boolean,
     overwriteUnreadable
   },
+  /** Fetches the entries of a member that the node lacks. Succeeds only if the node then has them all. */
+  CatchUp: { name, member: Schema.String },
   /** Waits until the writes of all earlier requests are stable. `timeout` is in milliseconds. */
   AwaitStable: { name, timeout: Schema.Finite }
 })
