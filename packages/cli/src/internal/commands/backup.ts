@@ -8,7 +8,7 @@ import type { Scope } from "effect/Scope"
 import { randomUUID } from "node:crypto"
 import { existsSync, promises as Fs } from "node:fs"
 import { dirname } from "node:path"
-import { catchUp, findDead, findDetached, findServingCluster } from "../data/backupSources.ts"
+import { catchUp, findDead, findDetached, findServingCluster, findSuccessors } from "../data/backupSources.ts"
 import { backupVersion, type Footer, type Header } from "../data/dataFile.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
@@ -65,10 +65,12 @@ const openFile = Effect.fnUntraced(function*(path: string): Effect.fn.Return<Sin
 /**
  * Exports a map, and returns the node that has sent it. If a node stops before its first line, another one is asked.
  *
+ * @param successors the nodes to ask after those of `cluster`
  * @param ahead gains the members whose data the export may lack. They are not asked again, because each could cost a timeout
  */
 const save = Effect.fnUntraced(function*(
   cluster: LocalNodes.Cluster,
+  successors: Effect.Effect<ReadonlyArray<LocalNodes.LocalNode>>,
   name: string,
   ahead: Set<string>,
   write: Sink["write"]
@@ -84,9 +86,13 @@ const save = Effect.fnUntraced(function*(
     for (const member of missed) ahead.add(member)
     return node
   }
-  const localNodes = cluster.localNodes.filter((other) => other !== node && other.copies.get(name)?.isSynced)
-  if (hasWritten || localNodes.length === 0) return yield* result.failure
-  return yield* save({ ...cluster, localNodes }, name, ahead, write)
+  if (hasWritten) return yield* result.failure
+  const canSend = (other: LocalNodes.LocalNode): boolean => other !== node && other.copies.get(name)?.isSynced === true
+  const others = cluster.localNodes.filter(canSend)
+  if (others.length > 0) return yield* save({ ...cluster, localNodes: others }, successors, name, ahead, write)
+  const localNodes = (yield* successors).filter(canSend)
+  if (localNodes.length === 0) return yield* result.failure
+  return yield* save({ ...cluster, localNodes }, Effect.succeed([]), name, ahead, write)
 })
 
 export const backup = Command.make(
@@ -114,10 +120,11 @@ export const backup = Command.make(
       yield* sink.write([JSON.stringify(header)])
       let count = 0
       const ahead = new Set<string>()
+      const successors = yield* Effect.cached(findSuccessors(cluster, flags))
       const sources = yield* Effect.scoped(Effect.gen(function*() {
         const advance = yield* showProgress("Saved", file === "-")
         return yield* Effect.forEach(names, (name) =>
-          save(cluster, name, ahead, (lines) => {
+          save(cluster, successors, name, ahead, (lines) => {
             count += lines.length
             advance(lines.length)
             return sink.write(lines)

@@ -59,6 +59,20 @@ export const findServingCluster = Effect.fnUntraced(
   }
 )
 
+/** Returns the nodes of this machine that have begun to serve since `cluster` was found, as in a deploy. */
+export const findSuccessors = (
+  cluster: LocalNodes.Cluster,
+  flags: LocalNodes.Flags
+): Effect.Effect<ReadonlyArray<LocalNodes.LocalNode>> => {
+  const isSuccessor = ({ document, name }: LocalNodes.LocalNode): boolean =>
+    isServing(document)
+    && cluster.localNodes.every((former) => former.name !== name && former.document.cluster === document.cluster)
+  return LocalNodes.findCluster(flags).pipe(
+    Effect.map(({ localNodes }) => localNodes.filter(isSuccessor)),
+    Effect.orElseSucceed(() => [])
+  )
+}
+
 /**
  * Lets a node fetch a map from each of the members whose copy may differ, and returns those for which that has failed. After a
  * partition or a stall, a node is live again before it has the writes that became stable without it, and does not know that.
