@@ -179,7 +179,8 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
         "how do I rotate my key": "security#rotate-the-key",
         ...(hasAddOns && {
           tasks: "add-ons/cluster/actors#send-the-mail-from-a-task",
-          timer: "add-ons/cluster/actors#accept-a-bid-and-set-a-deadline"
+          timer: "add-ons/cluster/actors#accept-a-bid-and-set-a-deadline",
+          timers: "add-ons/cluster/actors#accept-a-bid-and-set-a-deadline"
         })
       }
       for (const [query, section] of Object.entries(firstResults)) {
