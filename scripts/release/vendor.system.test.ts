@@ -42,7 +42,9 @@ const install = Effect.fnUntraced(function*(cwd: string, version: string, peers:
     file: `effect-gossip-${name}-${version}.tgz`
   }))
   const list = JSON.stringify({ folder, packages, peers })
-  return yield* run(process.execPath, ["--input-type=module", "--eval", program, list], { cwd, env })
+  // A project with a catalog needs pnpm, which the machine may lack.
+  const withPnpm = ["--yes", "--package", readJson(root, "package.json").packageManager, "--"]
+  return yield* run("npx", [...withPnpm, "node", "--input-type=module", "--eval", program, list], { cwd, env })
 })
 
 describe("the install from vendor", () => {
