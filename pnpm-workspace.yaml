@@ -12,9 +12,9 @@ catalog:
   "@effect/sql-pg": 4.2.3
   "@effect/sql-sqlite-node": 4.2.3
   "@effect/vitest": 4.2.3
-  "@fastify/rate-limit": 11.3.0
+  "@fastify/rate-limit": 11.3.1
   "@socket.io/redis-adapter": 8.3.0
-  "@types/react": 19.3.4
+  "@types/react": 19.3.5
   "@types/react-dom": 19.3.0
   effect: 4.2.3
   fastify: 5.12.10
@@ -26,21 +26,20 @@ catalog:
   scheduler: 0.28.0
   socket.io: 4.8.4
   socket.io-client: 4.8.4
-  typescript: 7.0.2
+  typescript: 7.1.2
   uplot: 1.6.32
   vitest: 5.1.2
   winston: 3.19.0
-  zod: 4.6.7
+  zod: 4.7.4
 
 # `pnpm SCRIPT` installs first where needed, so that a fresh clone needs no set-up step.
 verifyDepsBeforeRun: install
 
 allowBuilds:
   dprint: true
-  node: true
-
-# Scripts run on the devDependency `node`, whatever the machine has: check engines against that one.
-nodeVersion: 24.18.1
 
 # Run on whatever version of pnpm was called, and keep its own packages out of the lock file.
 pmOnFail: ignore
+
+minimumReleaseAgeExclude:
+  - zod@4.7.4

@@ -1,5 +1,5 @@
 // Prints the number of tests in a folder of vitest reports, and fails unless they passed.
-// This file is JavaScript, because it must run on Node 20 even if the installation has failed.
+// This file imports no package, because it must run even if the installation has failed.
 import * as fs from "node:fs"
 
 const folder = process.argv[2]

@@ -147,4 +147,13 @@ describe("the install from git", () => {
         assert.deepStrictEqual([status, contentsOf(cwd)], [1, files])
       }).pipe(Effect.provide(NodeServices.layer))
   )
+
+  it.live("refuses an old Node.js before it builds", () =>
+    Effect.gen(function*() {
+      const cwd = yield* makeProject()
+      const pretend = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.18.1" })`
+      const { message } = yield* Effect.flip(run(process.execPath, ["--import", pretend, installer], { cwd, env }))
+      assert.include(message, "This is Node.js 24.18.1. Install Node.js 26 or later")
+      assert.deepStrictEqual(contentsOf(cwd), {})
+    }).pipe(Effect.provide(NodeServices.layer)))
 })

@@ -9,5 +9,4 @@ allowBuilds:
   esbuild: false
   node: true
 
-nodeVersion: 24.18.1
 pmOnFail: ignore

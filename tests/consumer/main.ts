@@ -59,8 +59,8 @@ const program = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
   yield* Console.log("This takes about three minutes.")
   const runtimes = [
-    { name: "node22", command: tool("node22/bin/node"), args: [] },
-    { name: "node24", command: process.execPath, args: [] },
+    { name: "oldest-node", command: tool("oldest-node/bin/node"), args: [] },
+    { name: "node", command: process.execPath, args: [] },
     { name: "bun", command: tool(".bin/bun"), args: [] },
     // `.bin/deno` is a wrapper, which does not pass signals on
     { name: "deno", command: tool("deno/deno"), args: ["run", "-A"] }
@@ -81,7 +81,7 @@ const program = Effect.gen(function*() {
 
   const page = Path.join(tools.folder, "page.mjs")
   yield* fs.copyFile(Path.join(import.meta.dirname, "page.mjs"), page)
-  yield* step("served the dashboard without React", run(tool("node22/bin/node"), [page], { cwd: tools.folder }))
+  yield* step("served the dashboard without React", run(tool("oldest-node/bin/node"), [page], { cwd: tools.folder }))
 
   yield* step(
     `${runtimes.map(({ name }) => name).join(", ")} formed one cluster, and saw each other leave and return`,

@@ -22,26 +22,24 @@ interface Process {
   readonly environment: Readonly<Record<string, string>>
 }
 
-const present = path.join(root, "node_modules/node/bin/node")
-const older = fromTool("determinism", "node22/bin/node")
-const newer = fromTool("determinism", "node26/bin/node")
+const present = process.execPath
+const oldest = fromTool("consumer", "oldest-node/bin/node")
 
 const processes: ReadonlyArray<Process> = [
   {
-    name: "Node.js 24",
+    name: "this Node.js",
     node: present,
     flags: ["--hash-seed=1", "--random-seed=1", "--no-opt"],
     environment: { TZ: "UTC", LC_ALL: "C" }
   },
   {
-    name: "Node.js 24, backwards, with other seeds and optimizations of the engine",
+    name: "this Node.js, backwards, with other seeds and optimizations of the engine",
     node: present,
     flags: ["--hash-seed=2", "--random-seed=2", "--always-sparkplug", "--gc-interval=2000"],
     arguments: ["--reverse"],
     environment: { TZ: "Asia/Kathmandu", LC_ALL: "tr_TR.UTF-8" }
   },
-  { name: "Node.js 22", node: older, flags: [], environment: {} },
-  { name: "Node.js 26", node: newer, flags: [], environment: {} }
+  { name: "the oldest supported Node.js", node: oldest, flags: [], environment: {} }
 ]
 
 /** Returns the lines that a process prints: one hash for each seed, and one hash of all runs. */
@@ -64,9 +62,8 @@ describe(`${seeds} seeds`, () => {
     printed = await Effect.runPromise(Effect.forEach(processes, run, { concurrency: "unbounded" }))
   }, 600_000)
 
-  it("the simulation runs on Node.js 22, 24 and 26", () => {
-    const versions = processes.map(({ node }) => runSync(node, ["--version"]).stdout)
-    assert.deepStrictEqual(versions.map((version) => version.split(".")[0]), ["v24", "v24", "v22", "v26"])
+  it("the simulation also runs on Node.js 26.0", () => {
+    assert.strictEqual(runSync(oldest, ["--version"]).stdout.trim(), "v26.0.0")
   })
 
   it("different seeds give different traces", () => {

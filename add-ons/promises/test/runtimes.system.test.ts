@@ -6,13 +6,13 @@ import { fromTool } from "../../../scripts/tools/fromTool.ts"
 import { run } from "../../../tests/support/processes.ts"
 
 it.live.each([
-  { name: "the newest Node.js", tool: "determinism", file: "node26/bin/node", args: [] },
-  { name: "Bun", tool: "consumer", file: ".bin/bun", args: [] },
-  { name: "Deno", tool: "consumer", file: "deno/deno", args: ["run", "-A"] }
-])("a deploy loses no invoice of a job on $name", ({ args, file, tool }) =>
+  { name: "Node.js", command: process.execPath, args: [] },
+  { name: "Bun", command: fromTool("consumer", ".bin/bun"), args: [] },
+  { name: "Deno", command: fromTool("consumer", "deno/deno"), args: ["run", "-A"] }
+])("a deploy loses no invoice of a job on $name", ({ args, command }) =>
   Effect.gen(function*() {
     const fs = yield* FileSystem.FileSystem
     const env = { GOSSIP_LOCAL_DIRECTORY: yield* fs.makeTempDirectoryScoped() }
     const program = `${import.meta.dirname}/fixtures/deployDuringRun.ts`
-    assert.include(yield* run(fromTool(tool, file), [...args, program], { env }), "sent 20 invoices")
+    assert.include(yield* run(command, [...args, program], { env }), "sent 20 invoices")
   }).pipe(Effect.provide(NodeServices.layer)))

@@ -14,7 +14,7 @@ const entries = ["index", "fastify-rate-limit", "socket.io", "testing"]
 /** The application's own packages. Its Effect is a major version behind ours. */
 const manifest = {
   private: true,
-  dependencies: { effect: "^3.19.0", "@types/node": "^22.19.0" },
+  dependencies: { effect: "^3.19.0", "@types/node": "^26.0.0" },
   jest: { testRegex: "inJest" }
 }
 
@@ -82,19 +82,19 @@ export const check = Effect.fnUntraced(function*({ databaseUrl, manager, project
   const install = (name: string) => run("sh", ["-ec", `${managers[manager]} ${name}`], { cwd: project })
   // `pnpm test:consumer` may set `NODE_PATH`, through which the project would find the packages of this repository
   const env = { ...Command.variables(project), DATABASE_URL: databaseUrl, NODE_PATH: undefined }
-  const node22 = (...args: ReadonlyArray<string>) =>
-    run(fromTool("consumer", "node22/bin/node"), args, { cwd: project, env })
+  const oldestNode = (...args: ReadonlyArray<string>) =>
+    run(fromTool("consumer", "oldest-node/bin/node"), args, { cwd: project, env })
 
   yield* fs.copy(Path.join(import.meta.dirname, "promises"), project)
   yield* write("package.json", JSON.stringify(manifest))
   yield* install(tarball)
   checkFiles(project)
-  yield* node22("withoutPeers.cjs")
-  yield* node22(fromTool("consumer", "jest/bin/jest.js"))
+  yield* oldestNode("withoutPeers.cjs")
+  yield* oldestNode(fromTool("consumer", "jest/bin/jest.js"))
   yield* Command.checkDev(project, "idle.mjs")
 
   yield* install("socket.io@4")
-  yield* node22("adapter.mjs")
+  yield* oldestNode("adapter.mjs")
 
   yield* write("tsconfig.json", JSON.stringify({ compilerOptions }))
   yield* write("typed.cts", typedProgram)
@@ -102,7 +102,7 @@ export const check = Effect.fnUntraced(function*({ databaseUrl, manager, project
   // The compiler is slow, so each of the two projects tries one setting.
   const module = manager === "npm" ? "commonjs" : "nodenext"
   // The compiler lists each file that it has loaded. The program imports all entries of the package, but not Effect.
-  const output = yield* node22(fromTool("consumer", "typescript5/bin/tsc"), "--module", module, "--listFiles")
+  const output = yield* oldestNode(fromTool("consumer", "typescript5/bin/tsc"), "--module", module, "--listFiles")
   Assert.deepEqual(entries.filter((entry) => !output.includes(`/promises/dist/${entry}.d.ts`)), [])
   Assert.doesNotMatch(output, /node_modules\/@?effect(?!-gossip\/promises\/dist\/)/)
 

@@ -1,15 +1,15 @@
 # An image of the chat. In the root of the repository: docker build --file add-ons/examples/chat/deploy/Dockerfile --tag chat .
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /source
 # fetch the packages before the sources are copied, so that a change of the sources does not download them again
 COPY package.json pnpm-lock.yaml pnpm-workspace.yaml ./
-RUN npx --yes pnpm@12.21.0 fetch
+RUN npx --yes pnpm@12.31.0 fetch
 COPY . .
 # this downloads nothing, and only links the packages
-RUN npx --yes pnpm@12.21.0 install --frozen-lockfile --offline
+RUN npx --yes pnpm@12.31.0 install --frozen-lockfile --offline
 RUN npx rolldown add-ons/examples/chat/main.ts --platform node --dir /bundle && cp add-ons/examples/chat/page.* /bundle
 
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /app
 COPY --from=build /bundle .
 # with NODE_ENV=production, a container that lacks its discovery fails, and does not become a cluster of its own

@@ -14,7 +14,6 @@ export const EnclosingLocks: Context.Reference<ReadonlyArray<JobCall>> = Context
   { defaultValue: (): ReadonlyArray<JobCall> => [] }
 )
 
-/** In Node.js 22, the first use turns on promise hooks, which slow each promise of the process a little. */
 const enclosing = new AsyncLocalStorage<Context.Context<never> | undefined>()
 
 /** Calls the function of a lock or a job. `context` is that of the job's fiber. */

@@ -77,7 +77,7 @@ export class TcpConnection implements TcpSocket {
 
   open(): Connection {
     this.admit()
-    this.#socket.on("data", (chunk) => this.#receive(chunk))
+    this.#socket.on("data", (chunk: Uint8Array) => this.#receive(chunk))
     this.#socket.on("drain", () => this.#resumeWriters(Effect.void))
     return this.#connection
   }
