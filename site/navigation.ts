@@ -26,7 +26,7 @@ export const librarySections: ReadonlyArray<Section> = [
     }
   },
   {
-    title: "Tasks",
+    title: "Build",
     pages: {
       "docs/membership.md": "List the processes",
       "docs/topics.md": "Send a message to all",
