@@ -30,7 +30,7 @@ catalog:
   uplot: 1.6.32
   vitest: 5.1.2
   winston: 3.19.0
-  zod: 4.7.4
+  zod: 4.7.3
 
 # `pnpm SCRIPT` installs first where needed, so that a fresh clone needs no set-up step.
 verifyDepsBeforeRun: install
@@ -40,6 +40,3 @@ allowBuilds:
 
 # Run on whatever version of pnpm was called, and keep its own packages out of the lock file.
 pmOnFail: ignore
-
-minimumReleaseAgeExclude:
-  - zod@4.7.4
