@@ -35,18 +35,11 @@ describe("contexts", () => {
     assert.strictEqual(merged === a, Context.isEqual(merged, a))
   }, many)
 
-  it.prop("the difference contains the dots that only the first context has", two, ({ a, b }) => {
-    const rest = Context.subtract(a, b)
-    for (const dot of universe) {
-      // the difference leaves out the dots of retired incarnations
-      const isBelow = Context.isRetired(a, dot.incarnation)
-      assert.strictEqual(
-        Context.contains(rest, dot),
-        Context.contains(a, dot) && !Context.contains(b, dot) && !isBelow
-      )
+  it.prop("a context contains the writes of a replica only if it has each of their dots", two, ({ a, b }) => {
+    for (const writes of a.replicas) {
+      const dots = dotsOf(a).filter((dot) => Context.isSameReplica(dot, writes))
+      assert.strictEqual(Context.containsAll(b, writes), dots.every((dot) => Context.contains(b, dot)))
     }
-    assert.isEmpty(rest.retired)
-    for (const lives of rest.nodes.values()) assert.isAbove(lives.size, 0)
   }, many)
 
   it.prop(
@@ -54,16 +47,16 @@ describe("contexts", () => {
     two,
     ({ a, b }) => {
       const merged = Context.union(a, b)
-      for (const runs of merged.nodes.values()) {
-        for (const [incarnation, bounds] of runs) {
-          assert.isFalse(Context.isRetired(merged, incarnation))
-          assert.isAbove(bounds.length, 0)
-          bounds.forEach((bound, i) => {
-            if (i % 2 === 1) assert.isAtLeast(bound, bounds[i - 1]!)
-            else if (i > 0) assert.isAbove(bound, bounds[i - 1]! + 1)
-          })
-        }
-      }
+      merged.replicas.forEach((writes, index) => {
+        const bounds = writes.runs
+        if (index > 0) assert.isBelow(Context.compareReplicas(merged.replicas[index - 1]!, writes), 0)
+        assert.isFalse(Context.isRetired(merged, writes.incarnation))
+        assert.isAbove(bounds.length, 0)
+        bounds.forEach((bound, i) => {
+          if (i % 2 === 1) assert.isAtLeast(bound, bounds[i - 1]!)
+          else if (i > 0) assert.isAbove(bound, bounds[i - 1]! + 1)
+        })
+      })
     },
     many
   )
@@ -84,14 +77,14 @@ describe("contexts", () => {
     const numbers = Array.from({ length: 500 }, (_, i) => i + 1).sort(() => random.nextDoubleUnsafe() - 0.5)
     let one = Context.empty
     for (const counter of numbers) one = Context.union(one, Context.of([{ node: "a", incarnation: 1, counter }]))
-    assert.deepStrictEqual(one.nodes.get("a")!.get(1), [1, 500])
+    assert.deepStrictEqual(one.replicas, [{ node: "a", incarnation: 1, runs: [1, 500] }])
   })
 
   it("writes can have sequence numbers up to 2^53 - 1", () => {
     const last = { node: "a", incarnation: 1, counter: Context.maxCounter }
     const before = { ...last, counter: Context.maxCounter - 1 }
     const made = Context.union(Context.of([last]), Context.of([before]))
-    assert.deepStrictEqual(made.nodes.get("a")!.get(1), [Context.maxCounter - 1, Context.maxCounter])
+    assert.deepStrictEqual(made.replicas[0]!.runs, [Context.maxCounter - 1, Context.maxCounter])
     assert.isTrue(Context.contains(made, last))
     assert.isFalse(Context.contains(made, { ...last, counter: Context.maxCounter - 2 }))
   })

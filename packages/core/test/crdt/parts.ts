@@ -7,7 +7,7 @@ export const written = (...parts: ReadonlyArray<Part>): Uint8Array => {
   const writer = new StateWriter()
   for (const part of parts) {
     if (typeof part === "number") writer.varint(part)
-    else if (typeof part === "string") writer.name(part, "")
+    else if (typeof part === "string") writer.raw(new StateWriter().name(part).done())
     else writer.string(String.fromCharCode(...part.text))
   }
   return writer.done()

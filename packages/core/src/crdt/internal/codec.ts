@@ -52,7 +52,11 @@ export class ByteCounter {
   }
 }
 
+const noName = new Uint8Array(0)
+
 export class StateWriter extends Writer {
+  #lastName: Uint8Array = noName
+
   /** Writes a length-prefixed string. The string must come from `toBinaryString`, which turns each byte into one character. */
   string(text: string): this {
     return this.varint(text.length).binaryString(text)
@@ -63,9 +67,10 @@ export class StateWriter extends Writer {
    * a long common prefix with the previous name, the encoding contains only a mark, the length of this prefix, and the
    * rest of the name.
    */
-  name(name: string, before: string): this {
+  name(name: string): this {
     const bytes = toUtf8(name)
-    const length = prefixLength(bytes, toUtf8(before))
+    const length = prefixLength(bytes, this.#lastName)
+    this.#lastName = bytes
     return this.bytes(
       length < minPrefix
         ? bytes
@@ -76,6 +81,7 @@ export class StateWriter extends Writer {
 
 export class StateReader extends Reader {
   readonly #keepsUnreadable: boolean
+  #lastName: Uint8Array = noName
 
   /**
    * @param keepsUnreadable whether to read a state although the schema rejects some of its values. The reader returns
@@ -103,8 +109,8 @@ export class StateReader extends Reader {
   }
 
   /** Reads a name that {@link StateWriter.name} wrote. */
-  name(before: string): string {
-    const last = toUtf8(before)
+  name(): string {
+    const last = this.#lastName
     let bytes = this.bytes()
     if (bytes[0] === prefixMark) {
       const reader = new Reader(bytes.subarray(1))
@@ -115,6 +121,7 @@ export class StateReader extends Reader {
     } else if (prefixLength(bytes, last) >= minPrefix) throw new Malformed("a mark for the common prefix")
     const text = fromUtf8(bytes)
     if (text === undefined) throw new Malformed("UTF-8")
+    this.#lastName = bytes
     return text
   }
 

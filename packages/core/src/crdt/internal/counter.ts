@@ -20,11 +20,11 @@
  * @pure
  */
 import { Malformed } from "../../internal/encoding/bytes.ts"
-import { isSameReplica, of, type Replica } from "../causalContext.ts"
-import { nextDot, type State } from "../state.ts"
+import { isSameReplica, type Replica } from "../causalContext.ts"
+import { nextDot, replacing, type State } from "../state.ts"
 import type { StateReader } from "./codec.ts"
 import { CrdtError, invalidArgument } from "./crdtError.ts"
-import { type DotFun, dotFun, type DotStore, type Entry, type Payload } from "./dotStore.ts"
+import { type DotFun, dotFun, type DotStore, type Payload } from "./dotStore.ts"
 
 /** The operations on totals, for one kind of counter. */
 export interface Totals<P> extends Omit<Payload<P>, "compact"> {
@@ -45,10 +45,6 @@ export interface Counter<P> {
     next: (total: P) => P
   ) => State<DotFun<P>>
 }
-
-/** Returns the last entry of each replica. Its total includes the totals of the earlier entries. */
-const last = <P>(store: DotFun<P>): ReadonlyArray<Entry<P>> =>
-  store.filter(({ dot }, i) => i === store.length - 1 || !isSameReplica(dot, store[i + 1]!.dot))
 
 /** Limits a sum to 2^53 - 1. */
 export const limit = (sum: number): number => Math.min(sum, Number.MAX_SAFE_INTEGER)
@@ -74,13 +70,20 @@ export const readTotal = (reader: StateReader): number => {
 }
 
 export const make = <P>(totals: Totals<P>): Counter<P> => {
-  const sum = (entries: ReadonlyArray<Entry<P>>): P =>
-    entries.reduce((sum, { payload }) => totals.add(sum, payload), totals.zero)
+  /** Adds the last entry of each replica. Its total includes the totals of the earlier entries. */
+  const sum = (store: DotFun<P>): P => {
+    let total = totals.zero
+    for (let i = 0; i < store.length; i++) {
+      const { dot, payload } = store[i]!
+      if (i === store.length - 1 || !isSameReplica(dot, store[i + 1]!.dot)) total = totals.add(total, payload)
+    }
+    return total
+  }
   const isTooLarge = (total: P): boolean => totals.largest(total) > Number.MAX_SAFE_INTEGER
   const dots = dotFun<P>({
     ...totals,
     compact: (entries) => {
-      const total = sum(last(entries))
+      const total = sum(entries)
       const oldestAnchor = entries.reduce((oldest, entry) =>
         entry.dot.incarnation < oldest.dot.incarnation ? entry : oldest
       )
@@ -90,20 +93,17 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
   const store = {
     ...dots,
     hasCounters: true,
-    countOverflows: (store: DotFun<P>) => isTooLarge(sum(last(store))) ? 1 : 0
+    countOverflows: (store: DotFun<P>) => isTooLarge(sum(store)) ? 1 : 0
   }
   return {
     store,
-    total: (store) => sum(last(store)),
+    total: sum,
     change: ({ context, store }, replica, next) => {
       const dot = nextDot(context, replica)
       const own = store.filter((entry) => isSameReplica(entry.dot, replica))
-      const anchorIfAny = own.slice(0, 1)
-      const previousTotal = own.at(-1)?.payload ?? totals.zero
-      return {
-        store: [...anchorIfAny, { dot, payload: next(previousTotal) }],
-        context: of([...own.map(({ dot }) => dot), dot])
-      }
+      const entry = { dot, payload: next(own.at(-1)?.payload ?? totals.zero) }
+      const anchor = own[0]
+      return { store: anchor === undefined ? [entry] : [anchor, entry], context: replacing(own, dot) }
     }
   }
 }

@@ -7,7 +7,7 @@
 import * as Equal from "effect/Equal"
 import * as Hash from "effect/Hash"
 import { Malformed, varintSize } from "../../internal/encoding/bytes.ts"
-import { type Context, type Dot, dotsIfFewer, type Replica } from "../causalContext.ts"
+import { type Context, type Dot, hasFewerDots } from "../causalContext.ts"
 import { Unreadable } from "./codec.ts"
 import type { DotStore, OnChange } from "./dotStore.ts"
 import * as SortedMap from "./sortedMap.ts"
@@ -24,10 +24,34 @@ export interface Child<K, S> {
 export class DotMap<K, S> implements Equal.Equal {
   /** By the encoded key. */
   children: SortedMap.SortedMap<string, Child<K, S>>
+  /** Number of children. */
+  size = 0
   /** The sums of `countBytes`, `countUnreadable` and `countOverflows` over the children, with their keys. */
   bytes = 0
   unreadable = 0
-  overflows = 0;
+  overflows = 0
+  /** Private, so that a deep comparison ignores whether it exists. */
+  #index: Index
+
+  /** A map gets its index at the first use, and a join passes it on. So a whole state from a peer never needs one. */
+  get index(): Index {
+    return this.#index
+  }
+
+  set index(index: Index) {
+    this.#index = index
+  }
+
+  copy(): DotMap<K, S> {
+    const copy = new DotMap<K, S>()
+    copy.children = this.children
+    copy.size = this.size
+    copy.bytes = this.bytes
+    copy.unreadable = this.unreadable
+    copy.overflows = this.overflows
+    copy.#index = this.#index
+    return copy
+  }
 
   /** Ignores the shape of the tree, which depends on the order of the writes. */
   [Equal.symbol](that: Equal.Equal): boolean {
@@ -54,11 +78,13 @@ export interface DotMapStore<K, S> extends DotStore<DotMap<K, S>> {
   readonly fromSorted: (children: ReadonlyArray<readonly [string, Child<K, S>]>) => DotMap<K, S>
 }
 
-/** Finds the keys that have a dot, because a delta names the data that it removes only by their dots. */
-type Index = SortedMap.SortedMap<string, DotsOfReplica>
+/**
+ * Finds the keys that have a dot, because a delta names the data that it removes only by their dots. Its levels are the
+ * node and the incarnation.
+ */
+type Index = SortedMap.SortedMap<string, SortedMap.SortedMap<number, DotsOfReplica>>
 
 interface DotsOfReplica {
-  readonly replica: Replica
   readonly count: number
   /** By the number of the dot. */
   readonly keys: SortedMap.SortedMap<number, KeysOfDot>
@@ -67,29 +93,20 @@ interface DotsOfReplica {
 /** How often a dot occurs under each encoded key. No operation repeats a dot, but a decoded state can, without limit. */
 type KeysOfDot = SortedMap.SortedMap<string, number>
 
-/** A map gets its index at the first use, and a join passes it on. So a whole state from a peer never needs one. */
-const indexes = new WeakMap<object, Index>()
-
-const nameOf = ({ incarnation, node }: Replica): string => `${incarnation} ${node}`
-
 const updateIndex = (index: Index, encoded: string, dot: Dot, change: 1 | -1): Index => {
-  const name = nameOf(dot)
-  const dots = SortedMap.get(index, name)
-  const count = (dots?.count ?? 0) + change
-  if (count === 0) return SortedMap.remove(index, name)
-  const before = SortedMap.get(dots?.keys, dot.counter)
-  const uses = (SortedMap.get(before, encoded) ?? 0) + change
-  const after = uses === 0 ? SortedMap.remove(before, encoded) : SortedMap.set(before, encoded, uses)
-  const keys = after === undefined
-    ? SortedMap.remove(dots?.keys, dot.counter)
-    : SortedMap.set(dots?.keys, dot.counter, after)
-  return SortedMap.set(index, name, { replica: dot, count, keys })
+  const changeUses = (uses = 0): number | undefined => uses + change === 0 ? undefined : uses + change
+  const changeDots = (dots: DotsOfReplica | undefined): DotsOfReplica | undefined => {
+    const keys = SortedMap.update(dots?.keys, dot.counter, (keys) => SortedMap.update(keys, encoded, changeUses))
+    return keys && { count: (dots?.count ?? 0) + change, keys }
+  }
+  return SortedMap.update(index, dot.node, (ofNode) => SortedMap.update(ofNode, dot.incarnation, changeDots))
 }
 
 export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, S> => {
   type Store = DotMap<K, S>
 
   const addTo = (totals: Store, encoded: string, { key, store }: Child<K, S>, sign: 1 | -1): void => {
+    totals.size += sign
     totals.bytes += sign * (varintSize(encoded.length) + encoded.length + child.countBytes(store))
     totals.overflows += sign * child.countOverflows(store)
     if (key instanceof Unreadable) {
@@ -107,59 +124,57 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
   }
 
   const indexOf = (map: Store): Index => {
-    if (indexes.has(map)) return indexes.get(map)
+    if (map.index !== undefined) return map.index
     let index: Index
     SortedMap.forEach(map.children, ({ store }, encoded) => {
       child.forEachDot(store, (dot) => {
         index = updateIndex(index, encoded, dot, 1)
       })
     })
-    indexes.set(map, index)
+    map.index = index
     return index
   }
 
-  /** Returns at least the children that have a dot of the context, by their encoded keys. */
-  const childrenWithDots = (map: Store, context: Context): Map<string, Child<K, S>> => {
-    const found = new Map<string, Child<K, S>>()
-    const dots = dotsIfFewer(context, SortedMap.size(map.children))
-    if (dots === undefined) SortedMap.forEach(map.children, (stored, encoded) => found.set(encoded, stored))
-    for (const dot of dots ?? []) {
-      const keysOfDot = SortedMap.get(SortedMap.get(indexOf(map), nameOf(dot))?.keys, dot.counter)
-      SortedMap.forEach(keysOfDot, (_, encoded) => found.set(encoded, SortedMap.get(map.children, encoded)!))
+  /** Returns the encoded keys that have a dot of the context. */
+  const keysWithDots = (map: Store, context: Context): ReadonlySet<string> => {
+    const found = new Set<string>()
+    for (const { incarnation, node, runs } of context.replicas) {
+      const keys = SortedMap.get(SortedMap.get(indexOf(map), node), incarnation)?.keys
+      for (let i = 0; i < runs.length; i += 2) {
+        for (let counter = runs[i]!; counter <= runs[i + 1]!; counter++) {
+          SortedMap.forEach(SortedMap.get(keys, counter), (_, encoded) => found.add(encoded))
+        }
+      }
     }
     return found
   }
 
   const join = (a: Store, seenByA: Context, b: Store, seenByB: Context, onChange?: OnChange): Store => {
-    const seenChildren = childrenWithDots(a, seenByB)
-    const joined = Object.assign(new DotMap<K, S>(), a)
-    let index = indexes.get(a)
-    const hasIndex = index !== undefined
-    const joinChild = (encoded: string, key: K | Unreadable, own: Child<K, S> | undefined, theirs: S): void => {
+    const seenKeys = hasFewerDots(seenByB, a.size) ? keysWithDots(a, seenByB) : "Any"
+    const joined = a.copy()
+    const hasIndex = joined.index !== undefined
+    const joinChild = (encoded: string, own?: Child<K, S>, theirs?: Child<K, S>): Child<K, S> | undefined => {
       const before = own?.store ?? child.bottom
-      const store = child.join(before, seenByA, theirs, seenByB, (dot, change) => {
-        if (hasIndex) index = updateIndex(index, encoded, dot, change)
+      const store = child.join(before, seenByA, theirs?.store ?? child.bottom, seenByB, (dot, change) => {
+        if (hasIndex) joined.index = updateIndex(joined.index, encoded, dot, change)
         onChange?.(dot, change)
       })
-      if (store === before) return
+      if (store === before) return own
       if (own !== undefined) addTo(joined, encoded, own, -1)
-      if (child.isBottom(store)) {
-        joined.children = SortedMap.remove(joined.children, encoded)
-      } else {
-        const after = { key, store }
-        addTo(joined, encoded, after, 1)
-        joined.children = SortedMap.set(joined.children, encoded, after)
-      }
+      if (child.isBottom(store)) return undefined
+      const after = { key: (own ?? theirs!).key, store }
+      addTo(joined, encoded, after, 1)
+      return after
     }
-    SortedMap.forEach(b.children, (theirs, encoded) => {
-      const own = seenChildren.get(encoded) ?? SortedMap.get(a.children, encoded)
-      seenChildren.delete(encoded)
-      joinChild(encoded, (own ?? theirs).key, own, theirs.store)
-    })
-    seenChildren.forEach((own, encoded) => joinChild(encoded, own.key, own, child.bottom))
-    if (joined.children === a.children) return a
-    if (hasIndex) indexes.set(joined, index)
-    return joined
+    const joinKey = (theirs: Child<K, S> | undefined, encoded: string): void => {
+      joined.children = SortedMap.update(joined.children, encoded, (own) => joinChild(encoded, own, theirs))
+    }
+    if (seenKeys === "Any") joined.children = SortedMap.merge(a.children, b.children, joinChild)
+    else {
+      SortedMap.forEach(b.children, joinKey)
+      for (const encoded of seenKeys) if (SortedMap.get(b.children, encoded) === undefined) joinKey(undefined, encoded)
+    }
+    return joined.children === a.children ? a : joined
   }
 
   const mapChildren = ({ children }: Store, change: (inner: S) => S): Store =>
@@ -175,14 +190,17 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
     join,
     isEqual: (a, b) => {
       if (a === b) return true
-      let isEqual = SortedMap.size(a.children) === SortedMap.size(b.children)
+      let isEqual = a.size === b.size
       SortedMap.forEach(a.children, ({ store }, encoded) => {
         isEqual &&= child.isEqual(store, SortedMap.get(b.children, encoded)?.store ?? child.bottom)
       })
       return isEqual
     },
     forEachDot: ({ children }, visit) => SortedMap.forEach(children, ({ store }) => child.forEachDot(store, visit)),
-    forEachReplica: (map, visit) => SortedMap.forEach(indexOf(map), ({ count, replica }) => visit(replica, count)),
+    forEachReplica: (map, visit) =>
+      SortedMap.forEach(indexOf(map), (ofNode, node) => {
+        SortedMap.forEach(ofNode, ({ count }, incarnation) => visit({ node, incarnation }, count))
+      }),
     findUnreadable: ({ children }) => {
       let problem: string | undefined
       SortedMap.forEach(children, ({ key, store }) => {
@@ -190,15 +208,15 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
       })
       return problem
     },
-    countBytes: ({ bytes, children }) => varintSize(SortedMap.size(children)) + bytes,
+    countBytes: ({ bytes, size }) => varintSize(size) + bytes,
     countUnreadable: ({ unreadable }) => unreadable,
     countOverflows: ({ overflows }) => overflows,
     hasCounters: child.hasCounters,
     compact: (store, incarnation) => mapChildren(store, (inner) => child.compact(inner, incarnation)),
     reassign: (store, replica, incarnation) =>
       mapChildren(store, (inner) => child.reassign(inner, replica, incarnation)),
-    write: (writer, { children }, table) => {
-      writer.varint(SortedMap.size(children))
+    write: (writer, { children, size }, table) => {
+      writer.varint(size)
       SortedMap.forEach(children, ({ store }, encoded) => {
         writer.string(encoded)
         child.write(writer, store, table)

@@ -4,8 +4,8 @@
  *
  * @pure
  */
-import { of, type Replica } from "../causalContext.ts"
-import { nextDot, type State } from "../state.ts"
+import type { Replica } from "../causalContext.ts"
+import { nextDot, replacing, type State } from "../state.ts"
 import type { DotFun, Payload } from "./dotStore.ts"
 import type { StoredValue, Values } from "./values.ts"
 
@@ -23,5 +23,5 @@ export const payload = <A>(values: Values<A>): Payload<StoredValue<A>> => ({
 /** Returns the delta of a write that replaces all current values. */
 export const write = <P>(state: State<DotFun<P>>, replica: Replica, payload: P): State<DotFun<P>> => {
   const dot = nextDot(state.context, replica)
-  return { store: [{ dot, payload }], context: of([...state.store.map(({ dot }) => dot), dot]) }
+  return { store: [{ dot, payload }], context: replacing(state.store, dot) }
 }

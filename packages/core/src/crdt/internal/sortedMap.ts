@@ -9,33 +9,17 @@
 export type SortedMap<K, V> = Node<K, V> | undefined
 
 /** A leaf is one entry. The `key` of a branch is the lowest key below it. */
-type Node<K, V> = Leaf<K, V> | Branch<K, V>
-
-interface Leaf<K, V> {
-  readonly key: K
-  readonly value: V
-}
-
-interface Branch<K, V> {
-  readonly key: K
-  readonly nodes: ReadonlyArray<Node<K, V>>
-  readonly size: number
-}
+type Node<K, V> =
+  | { readonly key: K; readonly value: V; readonly nodes: undefined }
+  | { readonly key: K; readonly value: undefined; readonly nodes: ReadonlyArray<Node<K, V>> }
 
 type Key = string | number
 
-const maxNodes = 32
+const maxNodes = 16
 
-export const size = (map: SortedMap<unknown, unknown>): number => {
-  if (map === undefined) return 0
-  return "nodes" in map ? map.size : 1
-}
+const leaf = <K, V>(key: K, value: V): Node<K, V> => ({ key, value, nodes: undefined })
 
-const branch = <K, V>(nodes: ReadonlyArray<Node<K, V>>): Branch<K, V> => ({
-  key: nodes[0]!.key,
-  nodes,
-  size: nodes.reduce((sum, node) => sum + size(node), 0)
-})
+const branch = <K, V>(nodes: ReadonlyArray<Node<K, V>>): Node<K, V> => ({ key: nodes[0]!.key, value: undefined, nodes })
 
 /** Divides nodes evenly among as few branches as possible. */
 const group = <K, V>(nodes: ReadonlyArray<Node<K, V>>): ReadonlyArray<Node<K, V>> => {
@@ -44,11 +28,13 @@ const group = <K, V>(nodes: ReadonlyArray<Node<K, V>>): ReadonlyArray<Node<K, V>
   return group(nodes.slice(0, half)).concat(group(nodes.slice(half)))
 }
 
-const root = <K, V>(nodes: ReadonlyArray<Node<K, V>>): SortedMap<K, V> =>
-  nodes.length > 1 ? root(group(nodes)) : nodes[0]
+const root = <K, V>(nodes: ReadonlyArray<Node<K, V>>): SortedMap<K, V> => {
+  if (nodes.length > maxNodes) return root(group(nodes))
+  return nodes.length > 1 ? branch(nodes) : nodes[0]
+}
 
 export const fromSorted = <K, V>(entries: ReadonlyArray<readonly [K, V]>): SortedMap<K, V> =>
-  root(entries.map(([key, value]) => ({ key, value })))
+  root(entries.map(([key, value]) => leaf(key, value)))
 
 /** Returns the position of the node to which a key belongs. */
 const search = <K extends Key>(nodes: ReadonlyArray<Node<K, unknown>>, key: K): number => {
@@ -63,39 +49,83 @@ const search = <K extends Key>(nodes: ReadonlyArray<Node<K, unknown>>, key: K): 
 }
 
 export const get = <K extends Key, V>(map: SortedMap<K, V>, key: K): V | undefined => {
-  if (map === undefined) return undefined
-  if ("nodes" in map) return get(map.nodes[search(map.nodes, key)], key)
-  return map.key === key ? map.value : undefined
+  let node = map
+  while (node?.nodes !== undefined) node = node.nodes[search(node.nodes, key)]
+  return node?.key === key ? node.value : undefined
 }
 
-/** Replaces the leaf that is nearest to a key. Returns the nodes that take the place of `node`. */
-const replace = <K extends Key, V>(
-  node: Node<K, V>,
+/** Gets the value of a key, and returns the new one. `undefined` stands for a missing key, as in `get`. */
+type Change<V> = (value: V | undefined) => V | undefined
+
+/** Changes a key below a list of siblings. The result can be empty, too long for a branch, or the same list. */
+const updateBelow = <K extends Key, V>(
+  nodes: ReadonlyArray<Node<K, V>>,
   key: K,
-  change: (leaf: Leaf<K, V>) => ReadonlyArray<Leaf<K, V>>
+  change: Change<V>
 ): ReadonlyArray<Node<K, V>> => {
-  if (!("nodes" in node)) return change(node)
-  const at = search(node.nodes, key)
-  return group(node.nodes.toSpliced(at, 1, ...replace(node.nodes[at]!, key, change)))
+  const at = search(nodes, key)
+  const node = nodes[at]!
+  if (node.nodes !== undefined) {
+    const below = updateBelow(node.nodes, key, change)
+    if (below === node.nodes) return nodes
+    const isOneBranch = below.length > 0 && below.length <= maxNodes
+    return isOneBranch ? nodes.with(at, branch(below)) : nodes.toSpliced(at, 1, ...group(below))
+  }
+  const isFound = node.key === key
+  const before = isFound ? node.value : undefined
+  const value = change(before)
+  if (value === before) return nodes
+  if (value === undefined) return nodes.toSpliced(at, 1)
+  if (isFound) return nodes.with(at, leaf(key, value))
+  return nodes.toSpliced(node.key < key ? at + 1 : at, 0, leaf(key, value))
 }
 
-export const set = <K extends Key, V>(map: SortedMap<K, V>, key: K, value: V): SortedMap<K, V> => {
-  const added = { key, value }
-  if (map === undefined) return added
-  return root(replace(map, key, (leaf) => {
-    if (leaf.key === key) return [added]
-    return leaf.key < key ? [leaf, added] : [added, leaf]
-  }))
+/** Adds, replaces or removes the entry of a key. Returns the same map if the value stays the same. */
+export const update = <K extends Key, V>(map: SortedMap<K, V>, key: K, change: Change<V>): SortedMap<K, V> => {
+  const hasNoOtherKey = map === undefined || (map.nodes === undefined && map.key === key)
+  if (hasNoOtherKey) {
+    const value = change(map?.value)
+    if (value === map?.value) return map
+    return value === undefined ? undefined : leaf(key, value)
+  }
+  const before = map.nodes ?? [map]
+  const after = updateBelow(before, key, change)
+  return after === before ? map : root(after)
 }
 
-export const remove = <K extends Key, V>(map: SortedMap<K, V>, key: K): SortedMap<K, V> =>
-  map && root(replace(map, key, (leaf) => leaf.key === key ? [] : [leaf]))
+const leavesOf = <K, V>(map: SortedMap<K, V>, leaves: Array<Node<K, V>> = []): ReadonlyArray<Node<K, V>> => {
+  if (map?.nodes !== undefined) { for (const node of map.nodes) leavesOf(node, leaves) }
+  else if (map !== undefined) leaves.push(map)
+  return leaves
+}
+
+/** Like {@link update} for each key of two maps, but in linear time. `change` also gets the key and its value in `b`. */
+export const merge = <K extends Key, V>(
+  a: SortedMap<K, V>,
+  b: SortedMap<K, V>,
+  change: (key: K, inA: V | undefined, inB: V | undefined) => V | undefined
+): SortedMap<K, V> => {
+  const ofA = leavesOf(a)
+  const ofB = leavesOf(b)
+  const merged: Array<Node<K, V>> = []
+  let isChanged = false
+  for (let i = 0, j = 0; i < ofA.length || j < ofB.length;) {
+    const isNextInA = j === ofB.length || (i < ofA.length && ofA[i]!.key <= ofB[j]!.key)
+    const { key } = isNextInA ? ofA[i]! : ofB[j]!
+    const inA = isNextInA ? ofA[i++]!.value : undefined
+    const inB = ofB[j]?.key === key ? ofB[j++]!.value : undefined
+    const value = change(key, inA, inB)
+    isChanged ||= value !== inA
+    if (value !== undefined) merged.push(leaf(key, value))
+  }
+  return isChanged ? root(merged) : a
+}
 
 /** Visits the entries in the order of their keys. */
 export const forEach = <K, V>(map: SortedMap<K, V>, visit: (value: V, key: K) => void): void => {
   if (map === undefined) return
-  if ("nodes" in map) map.nodes.forEach((node) => forEach(node, visit))
-  else visit(map.value, map.key)
+  if (map.nodes === undefined) visit(map.value, map.key)
+  else for (const node of map.nodes) forEach(node, visit)
 }
 
 /** Returns an item for each entry, in the order of the keys. */

@@ -26,52 +26,43 @@ const toId = (key: string): number => wordAt(key, 0) * twoTo32 + wordAt(key, 2)
 
 /** Like `Map`, for keys that are integers from 0 to 2^53. */
 export class IdMap<V> {
-  /**
-   * Only this class uses the field. It must not be a `#` field, because a deep comparison would then miss the entries.
-   * For example, `Equal.equals` would call two states of a CRDT equal although they have seen different writes.
-   */
-  readonly map: Map<string, V>
+  readonly #map: Map<string, V>
 
   /** @param map stores the entries. Pass a `RecentMap` to limit their number */
   constructor(map = new Map<string, V>()) {
-    this.map = map
+    this.#map = map
   }
 
   get size(): number {
-    return this.map.size
+    return this.#map.size
   }
 
   has(id: number): boolean {
-    return this.map.has(toKey(id))
+    return this.#map.has(toKey(id))
   }
 
   get(id: number): V | undefined {
-    return this.map.get(toKey(id))
+    return this.#map.get(toKey(id))
   }
 
   set(id: number, value: V): void {
-    this.map.set(toKey(id), value)
+    this.#map.set(toKey(id), value)
   }
 
   delete(id: number): boolean {
-    return this.map.delete(toKey(id))
-  }
-
-  /** Returns a copy, which has no size limit. */
-  copy(): IdMap<V> {
-    return new IdMap(new Map(this.map))
+    return this.#map.delete(toKey(id))
   }
 
   *keys(): IterableIterator<number> {
-    for (const key of this.map.keys()) yield toId(key)
+    for (const key of this.#map.keys()) yield toId(key)
   }
 
   values(): IterableIterator<V> {
-    return this.map.values()
+    return this.#map.values()
   }
 
   *[Symbol.iterator](): IterableIterator<[id: number, value: V]> {
-    for (const [key, value] of this.map) yield [toId(key), value]
+    for (const [key, value] of this.#map) yield [toId(key), value]
   }
 }
 

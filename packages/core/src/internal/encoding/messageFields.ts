@@ -18,13 +18,15 @@ const printableAscii = /^[\x21-\x7e]+$/
 const printable = /^[^\s\p{C}]+$/u
 
 // names are checked in every message, so there is a fast path for ASCII names
+const fitsName = (text: string, maxSize: number): boolean =>
+  printableAscii.test(text) ? text.length <= maxSize : printable.test(text) && toUtf8(text).length <= maxSize
+
 const isName = (maxSize: number) =>
-  Schema.makeFilter((text: string) => {
-    const isValid = printableAscii.test(text)
-      ? text.length <= maxSize
-      : printable.test(text) && toUtf8(text).length <= maxSize
-    return isValid || `a name of 1 to ${maxSize} bytes of UTF-8, without spaces and control characters`
-  })
+  Schema.makeFilter((text: string) =>
+    fitsName(text, maxSize) || `a name of 1 to ${maxSize} bytes of UTF-8, without spaces and control characters`
+  )
+
+export const isNodeId = (name: unknown): boolean => typeof name === "string" && fitsName(name, maxNodeIdSize)
 
 /**
  * The name of a node, which is unique in its cluster: 1 to 128 bytes of UTF-8. White space and control characters are

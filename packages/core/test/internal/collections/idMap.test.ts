@@ -10,11 +10,4 @@ describe("IdMap and IdSet", () => {
     assert.deepStrictEqual([...map], ids.map((id) => [id, id]))
     assert.deepStrictEqual([...new IdSet([...ids, ...ids])], ids)
   })
-
-  it("a change to a copy leaves the original unchanged", () => {
-    const map = new IdMap<string>()
-    map.set(1, "a")
-    map.copy().delete(1)
-    assert.strictEqual(map.get(1), "a")
-  })
 })

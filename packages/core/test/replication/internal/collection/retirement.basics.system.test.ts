@@ -20,7 +20,7 @@ const stateOf = (node: Node) => (node.handle.read(stateKey)?.state ?? Counts.emp
 const add = (node: Node, by = 1, name = "visits") =>
   node.update((_, writer) => Counts.update(stateOf(node), name, (count) => GCounter.increment(count, writer, by)))
 const values = ({ nodes }: Cluster) => nodes.map((node) => GCounter.value(Counts.child(stateOf(node), "visits")))
-const writersAt = (node: Node) => [...stateOf(node).context.nodes.values()].reduce((sum, { size }) => sum + size, 0)
+const writersAt = (node: Node) => stateOf(node).context.replicas.length
 const hasRetired = (node: Node) => retiredBelow(stateOf(node).context) > 0
 const hasWarned = ({ nodes }: Cluster) => nodes.some((node) => node.happened("LateWrites").length > 0)
 
