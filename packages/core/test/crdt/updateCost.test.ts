@@ -2,6 +2,7 @@ import { Crdt, ReplicaStore, ReplicatedCrdt } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Result, Schema } from "effect"
+import { hasFewerDots } from "../../src/crdt/causalContext.ts"
 import type { DotStore } from "../../src/crdt/internal/dotStore.ts"
 
 /** Returns a counter that records each call of a function of its store. */
@@ -54,4 +55,43 @@ it.each([["far from", 10_000], ["near", 20]])("an update visits only the changed
   const calls = callsOfUpdates(500, room)
   assert.isBelow(calls.length, 500)
   assert.strictEqual(calls.filter((name) => name === "join").length, 10 * 2, "each node merges a delta once")
+})
+
+/** Returns how many runs of dots the merges of a sequence pass over, if the sequence removes every other element. */
+const runsOfRemoves = (removes: number): number => {
+  const Numbers = Crdt.ORSet(Schema.Int)
+  const writer = { node: "a", incarnation: 1 }
+  const adds = Array.from(
+    { length: 2 * removes },
+    (_, i) => (state: typeof Numbers.empty) => Numbers.add(state, writer, i)
+  )
+  const full = Result.getOrThrow(Crdt.sequence(Numbers, Numbers.empty, adds))
+  let runs = 0
+  const merge: typeof Numbers.merge = (a, b) => {
+    for (const writes of [...a.context.replicas, ...b.context.replicas]) runs += writes.runs.length / 2
+    return Numbers.merge(a, b)
+  }
+  const steps = Array.from({ length: removes }, (_, i) => (state: typeof Numbers.empty) => Numbers.remove(state, 2 * i))
+  const delta = Result.getOrThrow(Crdt.sequence({ ...Numbers, merge }, full, steps))
+  assert.sameMembers(
+    [...Numbers.value(Numbers.merge(full, delta))],
+    Array.from({ length: removes }, (_, i) => 2 * i + 1)
+  )
+  return runs
+}
+
+it("a sequence with ten times the removes does less than twenty times the work", () => {
+  assert.isBelow(runsOfRemoves(500) / runsOfRemoves(50), 20)
+})
+
+it("the join of a small nested map does not count all dots of a large context", () => {
+  let reads = 0
+  const runs = new Proxy(Array.from({ length: 2000 }, (_, i) => 1 + 2 * Math.floor(i / 2)), {
+    get: (target, name) => {
+      reads++
+      return Reflect.get(target, name)
+    }
+  })
+  assert.isFalse(hasFewerDots({ replicas: [{ node: "a", incarnation: 1, runs }], retired: [], digest: 0 }, 3))
+  assert.isBelow(reads, 20)
 })

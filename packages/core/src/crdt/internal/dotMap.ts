@@ -2,7 +2,8 @@
  * The dot store of sets and maps. `dotStore.ts` explains dot stores and their join.
  *
  * The join with a delta takes time in proportion to the delta, also in nested maps. It visits only the keys that the
- * delta affects, and corrects the totals of the map by the difference.
+ * delta affects, and corrects the totals of the map by the difference. If the other side has at least as many dots as
+ * the map has keys, one pass over all keys is cheaper.
  */
 import * as Equal from "effect/Equal"
 import * as Hash from "effect/Hash"
@@ -30,7 +31,7 @@ export class DotMap<K, S> implements Equal.Equal {
   bytes = 0
   unreadable = 0
   overflows = 0
-  /** Private, so that a deep comparison ignores whether it exists. */
+  /** Private, so that a deep comparison of two maps ignores whether they have an index. */
   #index: Index
 
   /** A map gets its index at the first use, and a join passes it on. So a whole state from a peer never needs one. */
@@ -42,6 +43,7 @@ export class DotMap<K, S> implements Equal.Equal {
     this.#index = index
   }
 
+  /** Names each field, because `Object.assign` is slow, and skips the index. */
   copy(): DotMap<K, S> {
     const copy = new DotMap<K, S>()
     copy.children = this.children

@@ -5,7 +5,7 @@
  * A removal drops a node only when it is empty. The height is then logarithmic in the number of past insertions.
  */
 
-/** The empty map is `undefined`. */
+/** The empty map is `undefined`. No value may be `undefined`. */
 export type SortedMap<K, V> = Node<K, V> | undefined
 
 /** A leaf is one entry. The `key` of a branch is the lowest key below it. */
@@ -93,27 +93,25 @@ export const update = <K extends Key, V>(map: SortedMap<K, V>, key: K, change: C
   return after === before ? map : root(after)
 }
 
-const leavesOf = <K, V>(map: SortedMap<K, V>, leaves: Array<Node<K, V>> = []): ReadonlyArray<Node<K, V>> => {
-  if (map?.nodes !== undefined) { for (const node of map.nodes) leavesOf(node, leaves) }
-  else if (map !== undefined) leaves.push(map)
-  return leaves
-}
-
 /** Like {@link update} for each key of two maps, but in linear time. `change` also gets the key and its value in `b`. */
 export const merge = <K extends Key, V>(
   a: SortedMap<K, V>,
   b: SortedMap<K, V>,
   change: (key: K, inA: V | undefined, inB: V | undefined) => V | undefined
 ): SortedMap<K, V> => {
-  const ofA = leavesOf(a)
-  const ofB = leavesOf(b)
+  const ofA = toArray(a, (value, key) => ({ key, value }))
+  const ofB = toArray(b, (value, key) => ({ key, value }))
   const merged: Array<Node<K, V>> = []
   let isChanged = false
   for (let i = 0, j = 0; i < ofA.length || j < ofB.length;) {
-    const isNextInA = j === ofB.length || (i < ofA.length && ofA[i]!.key <= ofB[j]!.key)
-    const { key } = isNextInA ? ofA[i]! : ofB[j]!
-    const inA = isNextInA ? ofA[i++]!.value : undefined
-    const inB = ofB[j]?.key === key ? ofB[j++]!.value : undefined
+    const x = ofA[i]
+    const y = ofB[j]
+    const isNextFromA = y === undefined || (x !== undefined && x.key <= y.key)
+    const { key } = isNextFromA ? x! : y
+    const inA = x?.key === key ? x.value : undefined
+    const inB = y?.key === key ? y.value : undefined
+    if (inA !== undefined) i++
+    if (inB !== undefined) j++
     const value = change(key, inA, inB)
     isChanged ||= value !== inA
     if (value !== undefined) merged.push(leaf(key, value))
