@@ -95,3 +95,20 @@ it("the join of a small nested map does not count all dots of a large context", 
   assert.isFalse(hasFewerDots({ replicas: [{ node: "a", incarnation: 1, runs }], retired: [], digest: 0 }, 3))
   assert.isBelow(reads, 20)
 })
+
+it("a sequence merges its deltas while it runs, so that a long one needs no memory for each step", () => {
+  const { GCounter } = Crdt
+  let merges = 0
+  let mergesBeforeLastStep = 0
+  const merge: typeof GCounter.merge = (a, b) => {
+    merges++
+    return GCounter.merge(a, b)
+  }
+  const step = (state: typeof GCounter.empty) => {
+    mergesBeforeLastStep = merges
+    return GCounter.increment(state, { node: "a", incarnation: 1 })
+  }
+  const delta = Crdt.sequence({ ...GCounter, merge }, GCounter.empty, Array.from({ length: 1000 }, () => step))
+  assert.strictEqual(GCounter.value(Result.getOrThrow(delta)), 1000)
+  assert.isBelow(merges - mergesBeforeLastStep, 20)
+})

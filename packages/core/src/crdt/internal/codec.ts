@@ -63,7 +63,7 @@ export class StateWriter extends Writer {
   }
 
   /**
-   * Writes a name in a sorted list. Node names often share a prefix, as the names of Kubernetes pods do. If a name has
+   * Writes the next name of a sorted list, and remembers it for the one after. Node names often share a prefix, as the names of Kubernetes pods do. If a name has
    * a long common prefix with the previous name, the encoding contains only a mark, the length of this prefix, and the
    * rest of the name.
    */
@@ -108,7 +108,7 @@ export class StateReader extends Reader {
     return toBinaryString(this.bytes())
   }
 
-  /** Reads a name that {@link StateWriter.name} wrote. */
+  /** Reads the next name that {@link StateWriter.name} wrote. */
   name(): string {
     const last = this.#lastName
     let bytes = this.bytes()

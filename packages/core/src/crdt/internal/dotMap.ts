@@ -19,8 +19,8 @@ export interface Child<K, S> {
 }
 
 /**
- * A nested store for each key (`DotMap` in the paper). Nested stores are never empty. Only the function that creates a
- * map sets its fields.
+ * A nested store for each key (`DotMap` in the paper). Nested stores are never empty. Apart from `index`, only the
+ * function that creates a map sets its fields.
  */
 export class DotMap<K, S> implements Equal.Equal {
   /** By the encoded key. */
@@ -34,13 +34,16 @@ export class DotMap<K, S> implements Equal.Equal {
   /** Private, so that a deep comparison of two maps ignores whether they have an index. */
   #index: Index
 
-  /** A map gets its index at the first use, and a join passes it on. So a whole state from a peer never needs one. */
+  /**
+   * `undefined` until the first use, and a join passes it on. So a whole state from a peer never needs one. A proxy of a
+   * map, as a reactive store makes it, has no private field, and so keeps no index.
+   */
   get index(): Index {
-    return this.#index
+    return #index in this ? this.#index : undefined
   }
 
   set index(index: Index) {
-    this.#index = index
+    if (#index in this) this.#index = index
   }
 
   /** Names each field, because `Object.assign` is slow, and skips the index. */
@@ -51,7 +54,7 @@ export class DotMap<K, S> implements Equal.Equal {
     copy.bytes = this.bytes
     copy.unreadable = this.unreadable
     copy.overflows = this.overflows
-    copy.#index = this.#index
+    copy.#index = this.index
     return copy
   }
 
@@ -81,8 +84,8 @@ export interface DotMapStore<K, S> extends DotStore<DotMap<K, S>> {
 }
 
 /**
- * Finds the keys that have a dot, because a delta names the data that it removes only by their dots. Its levels are the
- * node and the incarnation.
+ * Finds the keys that have a dot, because a delta names the data that it removes only by their dots. The outer map is by
+ * node, and the inner one by incarnation.
  */
 type Index = SortedMap.SortedMap<string, SortedMap.SortedMap<number, DotsOfReplica>>
 
@@ -140,8 +143,9 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
   /** Returns the encoded keys that have a dot of the context. */
   const keysWithDots = (map: Store, context: Context): ReadonlySet<string> => {
     const found = new Set<string>()
+    const index = context.replicas.length > 0 ? indexOf(map) : undefined
     for (const { incarnation, node, runs } of context.replicas) {
-      const keys = SortedMap.get(SortedMap.get(indexOf(map), node), incarnation)?.keys
+      const keys = SortedMap.get(SortedMap.get(index, node), incarnation)?.keys
       for (let i = 0; i < runs.length; i += 2) {
         for (let counter = runs[i]!; counter <= runs[i + 1]!; counter++) {
           SortedMap.forEach(SortedMap.get(keys, counter), (_, encoded) => found.add(encoded))
@@ -152,7 +156,8 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
   }
 
   const join = (a: Store, seenByA: Context, b: Store, seenByB: Context, onChange?: OnChange): Store => {
-    const seenKeys = hasFewerDots(seenByB, a.size) ? keysWithDots(a, seenByB) : "Any"
+    // This comes before the copy, because it can give `a` its index.
+    const keysToVisit = hasFewerDots(seenByB, a.size) ? keysWithDots(a, seenByB) : "All"
     const joined = a.copy()
     const hasIndex = joined.index !== undefined
     const joinChild = (encoded: string, own?: Child<K, S>, theirs?: Child<K, S>): Child<K, S> | undefined => {
@@ -171,10 +176,12 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
     const joinKey = (theirs: Child<K, S> | undefined, encoded: string): void => {
       joined.children = SortedMap.update(joined.children, encoded, (own) => joinChild(encoded, own, theirs))
     }
-    if (seenKeys === "Any") joined.children = SortedMap.merge(a.children, b.children, joinChild)
+    if (keysToVisit === "All") joined.children = SortedMap.merge(a.children, b.children, joinChild)
     else {
       SortedMap.forEach(b.children, joinKey)
-      for (const encoded of seenKeys) if (SortedMap.get(b.children, encoded) === undefined) joinKey(undefined, encoded)
+      for (const encoded of keysToVisit) {
+        if (SortedMap.get(b.children, encoded) === undefined) joinKey(undefined, encoded)
+      }
     }
     return joined.children === a.children ? a : joined
   }

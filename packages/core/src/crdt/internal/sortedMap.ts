@@ -54,7 +54,7 @@ export const get = <K extends Key, V>(map: SortedMap<K, V>, key: K): V | undefin
   return node?.key === key ? node.value : undefined
 }
 
-/** Gets the value of a key, and returns the new one. `undefined` stands for a missing key, as in `get`. */
+/** Receives the value of a key, and returns the new one. `undefined` stands for a missing key, as in `get`. */
 type Change<V> = (value: V | undefined) => V | undefined
 
 /** Changes a key below a list of siblings. The result can be empty, too long for a branch, or the same list. */
@@ -93,14 +93,21 @@ export const update = <K extends Key, V>(map: SortedMap<K, V>, key: K, change: C
   return after === before ? map : root(after)
 }
 
+const leavesOf = <K, V>(map: SortedMap<K, V>, leaves: Array<Node<K, V>> = []): ReadonlyArray<Node<K, V>> => {
+  if (map === undefined) return leaves
+  if (map.nodes === undefined) leaves.push(map)
+  else for (const node of map.nodes) leavesOf(node, leaves)
+  return leaves
+}
+
 /** Like {@link update} for each key of two maps, but in linear time. `change` also gets the key and its value in `b`. */
 export const merge = <K extends Key, V>(
   a: SortedMap<K, V>,
   b: SortedMap<K, V>,
   change: (key: K, inA: V | undefined, inB: V | undefined) => V | undefined
 ): SortedMap<K, V> => {
-  const ofA = toArray(a, (value, key) => ({ key, value }))
-  const ofB = toArray(b, (value, key) => ({ key, value }))
+  const ofA = leavesOf(a)
+  const ofB = leavesOf(b)
   const merged: Array<Node<K, V>> = []
   let isChanged = false
   for (let i = 0, j = 0; i < ofA.length || j < ofB.length;) {
@@ -114,7 +121,7 @@ export const merge = <K extends Key, V>(
     if (inB !== undefined) j++
     const value = change(key, inA, inB)
     isChanged ||= value !== inA
-    if (value !== undefined) merged.push(leaf(key, value))
+    if (value !== undefined) merged.push(value === inA ? x! : leaf(key, value))
   }
   return isChanged ? root(merged) : a
 }

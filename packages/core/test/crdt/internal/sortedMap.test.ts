@@ -46,3 +46,10 @@ it.each([[0, 40], [40, 0], [1, 1], [500, 100], [100, 500]])("merges %i keys with
     .map(([key, x, y]) => [key, change(key, x, y)])
   assert.deepStrictEqual(SortedMap.toArray(SortedMap.merge(a, b, change), (value, key) => [key, value]), expected)
 })
+
+it("a merge shares the unchanged entries with its first map", () => {
+  const leavesOf = (map: Numbers): ReadonlyArray<Numbers> => map?.nodes?.flatMap(leavesOf) ?? [map]
+  const a = multiplesOf(2, 100)
+  const merged = SortedMap.merge(a, add(undefined, 1), (_, inA, inB) => inA ?? inB)
+  assert.strictEqual(new Set([...leavesOf(a), ...leavesOf(merged)]).size, 101)
+})
