@@ -5,6 +5,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
+import type * as Fiber from "effect/Fiber"
 import * as References from "effect/References"
 import * as Result from "effect/Result"
 import * as Tracer from "effect/Tracer"
@@ -24,6 +25,10 @@ export const DefaultTracer = Context.Reference<Tracer.Tracer>(
     defaultValue: () => Tracer.nativeTracer
   }
 )
+
+/** Returns whether the application has set a tracer, which collects the spans of this fiber. */
+export const hasTracer = (fiber: Fiber.Fiber<unknown, unknown>): boolean =>
+  fiber.getRef(Tracer.Tracer) !== fiber.getRef(DefaultTracer) && fiber.getRef(References.TracerEnabled)
 
 /** Returns the encoded ids, or `undefined` unless the span is sampled and has the ids of W3C Trace Context. */
 const encode = ({ sampled, spanId, traceId }: Tracer.AnySpan): Uint8Array | undefined =>
@@ -45,8 +50,7 @@ export const produce = <A, E, R>(
   Effect.withFiber((fiber) => {
     // Create a span only inside a sampled trace. A message never starts a new trace, because a span would be a large
     // part of the cost of sending it.
-    const isRecorded = Context.getOrUndefined(fiber.context, Tracer.ParentSpan)?.sampled === true &&
-      fiber.getRef(Tracer.Tracer) !== fiber.getRef(DefaultTracer) && fiber.getRef(References.TracerEnabled)
+    const isRecorded = Context.getOrUndefined(fiber.context, Tracer.ParentSpan)?.sampled === true && hasTracer(fiber)
     if (!isRecorded) return send(undefined)
     const isPropagated = !fiber.getRef(Tracer.DisablePropagation)
     return Effect.useSpan(
