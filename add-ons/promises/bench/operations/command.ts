@@ -161,5 +161,5 @@ export const operationsCommand = Command.make(
     Effect.provideService(References.MinimumLogLevel, "Error")
   )
 ).pipe(
-  Command.withDescription("Time each operation through each interface, beside Redis: 3 minutes, with redis-server")
+  Command.withDescription("Time each operation through each interface, beside Redis: 4 minutes, with redis-server")
 )

@@ -17,7 +17,7 @@ export const timeTurn = Effect.fnUntraced(function*(repeat: Repeat, count: numbe
   return performance.now() - startedAt
 })
 
-/** Returns the number of calls that fills a turn. The search also warms the code up. */
+/** Returns the number of calls that fills a turn. */
 const findCount = Effect.fnUntraced(function*(repeat: Repeat, millis: number) {
   let count = 1
   while ((yield* timeTurn(repeat, count)) < millis) count *= 2
@@ -32,6 +32,11 @@ export const compare = Effect.fnUntraced(function*<Variant extends string>(
   const turns: Array<{ name: string; repeat: Repeat; count: number; micros: Array<number> }> = []
   for (const [name, repeat] of Object.entries<Repeat | undefined>(variants)) {
     if (repeat !== undefined) turns.push({ name, repeat, count: yield* findCount(repeat, millis), micros: [] })
+  }
+  // While V8 compiles a new operation, its turns take up to three times as long. So the first rounds do not count.
+  const warmUpEnd = performance.now() + rounds * turns.length * millis
+  while (performance.now() < warmUpEnd) {
+    for (const { count, repeat } of turns) yield* timeTurn(repeat, count)
   }
   for (let round = 0; round < rounds; round++) {
     for (const { count, micros, repeat } of turns) micros.push(1000 * (yield* timeTurn(repeat, count)) / count)
