@@ -33,7 +33,7 @@ export const compare = Effect.fnUntraced(function*<Variant extends string>(
   for (const [name, repeat] of Object.entries<Repeat | undefined>(variants)) {
     if (repeat !== undefined) turns.push({ name, repeat, count: yield* findCount(repeat, millis), micros: [] })
   }
-  // While V8 compiles a new operation, its turns take up to three times as long. So the first rounds do not count.
+  // Warm up with turns that are not measured, because an operation is slow until V8 has compiled it.
   const warmUpEnd = performance.now() + rounds * turns.length * millis
   while (performance.now() < warmUpEnd) {
     for (const { count, repeat } of turns) yield* timeTurn(repeat, count)

@@ -63,9 +63,9 @@ export class StateWriter extends Writer {
   }
 
   /**
-   * Writes the next name of a sorted list, and remembers it for the one after. Node names often share a prefix, as the names of Kubernetes pods do. If a name has
-   * a long common prefix with the previous name, the encoding contains only a mark, the length of this prefix, and the
-   * rest of the name.
+   * Writes the next name of a sorted list. Node names often share a prefix, as the names of Kubernetes pods do. If a name
+   * has a long common prefix with the name of the previous call, the encoding contains only a mark, the length of this
+   * prefix, and the rest of the name.
    */
   name(name: string): this {
     const bytes = toUtf8(name)

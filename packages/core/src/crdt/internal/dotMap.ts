@@ -35,18 +35,19 @@ export class DotMap<K, S> implements Equal.Equal {
   #index: Index
 
   /**
-   * `undefined` until the first use, and a join passes it on. So a whole state from a peer never needs one. A proxy of a
-   * map, as a reactive store makes it, has no private field, and so keeps no index.
+   * The index is built at its first use, and a join passes it on. So a state that is only merged into another one needs
+   * none. A `Proxy` has no private fields, so a map behind one keeps no index.
    */
   get index(): Index {
     return #index in this ? this.#index : undefined
   }
 
-  set index(index: Index) {
+  /** A setter would fail behind a read-only `Proxy`. */
+  keepIndex(index: Index): void {
     if (#index in this) this.#index = index
   }
 
-  /** Names each field, because `Object.assign` is slow, and skips the index. */
+  /** Names each field, because `Object.assign` is slow and would miss the index. */
   copy(): DotMap<K, S> {
     const copy = new DotMap<K, S>()
     copy.children = this.children
@@ -84,8 +85,8 @@ export interface DotMapStore<K, S> extends DotStore<DotMap<K, S>> {
 }
 
 /**
- * Finds the keys that have a dot, because a delta names the data that it removes only by their dots. The outer map is by
- * node, and the inner one by incarnation.
+ * Finds the keys that have a dot, because a delta names the data that it removes only by their dots. The index is keyed by
+ * node, and then by incarnation.
  */
 type Index = SortedMap.SortedMap<string, SortedMap.SortedMap<number, DotsOfReplica>>
 
@@ -136,7 +137,7 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
         index = updateIndex(index, encoded, dot, 1)
       })
     })
-    map.index = index
+    map.keepIndex(index)
     return index
   }
 
@@ -163,7 +164,7 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotMapStore<K, 
     const joinChild = (encoded: string, own?: Child<K, S>, theirs?: Child<K, S>): Child<K, S> | undefined => {
       const before = own?.store ?? child.bottom
       const store = child.join(before, seenByA, theirs?.store ?? child.bottom, seenByB, (dot, change) => {
-        if (hasIndex) joined.index = updateIndex(joined.index, encoded, dot, change)
+        if (hasIndex) joined.keepIndex(updateIndex(joined.index, encoded, dot, change))
         onChange?.(dot, change)
       })
       if (store === before) return own
