@@ -37,17 +37,19 @@ export class DotMap<K, S> implements Equal.Equal {
   /**
    * The index is built at its first use, and a join passes it on. So a state that is only merged into another one needs
    * none. A `Proxy` has no private fields, so a map behind one keeps no index.
+   *
+   * @internal
    */
   get index(): Index {
     return #index in this ? this.#index : undefined
   }
 
-  /** A setter would fail behind a read-only `Proxy`. */
+  /** A setter would fail behind a read-only `Proxy`. @internal */
   keepIndex(index: Index): void {
     if (#index in this) this.#index = index
   }
 
-  /** Names each field, because `Object.assign` is slow and would miss the index. */
+  /** Names each field, because `Object.assign` is slow and would miss the index. @internal */
   copy(): DotMap<K, S> {
     const copy = new DotMap<K, S>()
     copy.children = this.children
