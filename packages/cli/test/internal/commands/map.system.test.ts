@@ -125,6 +125,22 @@ describe("map import", { timeout: 120_000 }, () => {
     expect(await succeed("map", "export", "gw/Bans")).toBe("")
   })
 
+  it("reads numbers as Redis prints them, and times as PostgreSQL prints them, as does map set", async () => {
+    const { path, run, start, succeed } = makeMachine()
+    await start()
+    const year = new Date().getUTCFullYear() + 1
+    const value = `[19.989999999999998,1.0000000000000001e-05,{"$date":"2027-01-08 12:00:00.123000+0530"}]`
+    const stored = [19.99, 0.00001, { $date: "2027-01-08T06:30:00.123Z" }]
+    const expiresAt = `${year}-01-08 12:00:00.12+00`
+    Fs.writeFileSync(path("dump"), `{"map":"gw/Notes","key":"a","value":${value},"expiresAt":"${expiresAt}"}`)
+    await succeed("map", "import", "dump")
+    await succeed("map", "set", "gw/Notes", "b", value)
+    const lines = parseLines(await succeed("map", "export", "gw/Notes"))
+    expect(lines).toMatchObject([{ key: "a", value: stored }, { key: "b", value: stored }])
+    expect(Date.parse(lines[0]!.expiresAt as string) / 60_000).toBeCloseTo(Date.UTC(year, 0, 8, 12) / 60_000, 0)
+    expect((await run("map", "set", "gw/Notes", "c", "72057594037927936")).code).toBe(1)
+  })
+
   it("reads a file however it was saved, counts what it does, and can be repeated", async () => {
     const { path, spawnCommand, start, succeed } = makeMachine()
     await start()

@@ -52,10 +52,19 @@ export const isInexactTime = (text: string): boolean => {
   return date !== undefined && (dateOf(date).getUTCDate() !== Number(day) || /[1-9]/.test(fraction.slice(3)))
 }
 
-/** Reads an ISO time that names its zone. Without a zone, the result would depend on the machine. */
+/** Captures the date, the time of day, and the hours and minutes of the offset. */
+const timeWithZone = /^((?:\d{4}|[+-]\d{6})-\d\d-\d\d)(?:[T ]([\d:.]+)(?:Z|([+-]\d\d)(?::?(\d\d))?))?$/
+
+/**
+ * Reads an ISO time that names its zone, also as PostgreSQL prints it: `2026-01-15 09:30:00+00`. Without a zone, the result
+ * would depend on the machine.
+ */
 export const parseTime = (text: unknown): number | undefined => {
-  const isIso = typeof text === "string" && /^(\d{4}|[+-]\d{6})-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/.test(text)
-  const time = isIso && !isInexactTime(text) ? dateOf(text).getTime() : NaN
+  if (typeof text !== "string" || isInexactTime(text)) return undefined
+  const [, date, timeOfDay = "00:00", hours = "+00", minutes = "00"] = timeWithZone.exec(text) ?? []
+  if (date === undefined) return undefined
+  // ECMAScript defines only this form, and leaves the others to the runtime.
+  const time = dateOf(`${date}T${timeOfDay}${hours}:${minutes}`).getTime()
   return Number.isNaN(time) ? undefined : time
 }
 
@@ -65,20 +74,39 @@ export const expectedTime = "a time that exists, with its zone and at most milli
 /** A stored value has at most 512 levels, and a tag turns one level into at most three. */
 const maxLevels = 2000
 
-/** The strings, numbers and brackets of valid JSON. */
-const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|\d[\d.eE+-]*|[[\]{}]/g
+/** Returns the strings, numbers and brackets of valid JSON. A pattern that repeats for each escape would overflow the stack. */
+const tokensOf = (json: string): ReadonlyArray<string> =>
+  json.replaceAll(/\\["\\]/g, "").match(/"[^"]*"|\d[\d.eE+-]*|[[\]{}]/g) ?? []
 
 /** Returns the significant digits of a number. They are the same for `1.50`, `15e-1` and `0.015e2`. */
 export const digitsOf = (number: string): string => /[1-9](\d*[1-9])?/.exec(number.replace(/\.|e.*/gi, ""))?.[0] ?? ""
 
-/** Whether text is a decimal number that a `number` would change. */
-export const isInexactNumber = (text: string): boolean =>
-  /^[\s\d.e+-]+$/i.test(text) && !Number.isNaN(Number(text)) && digitsOf(text) !== digitsOf(String(Number(text)))
+/** Returns the significant digits that `%.17g` prints. C rounds a tie to the even digit, whereas `toPrecision` rounds it up. */
+const printfDigitsOf = (value: number): string => {
+  // oxlint-disable-next-line oxc/number-arg-out-of-range -- the limit has been 100 since ES2018
+  const exact = digitsOf(value.toPrecision(100))
+  const isTieAfterEvenDigit = /^\d{16}[02468]5$/.test(exact)
+  return digitsOf(isTieAfterEvenDigit ? exact.slice(0, 17) : value.toPrecision(17))
+}
 
-/** Returns why valid JSON cannot be stored as it is written. A number passes if an export would print the same value. */
+/**
+ * Whether text is a decimal number that a `number` would change. A double has two exact forms: the shortest one, which an
+ * export prints, and that of `%.17g`, in which Redis prints 19.99 as `19.989999999999998`. The second form does not count
+ * for a whole number without an exponent, because that may be an ID, which an export would print with other digits.
+ */
+export const isInexactNumber = (text: string): boolean => {
+  if (!/^[\s\d.e+-]+$/i.test(text)) return false
+  const value = Number(text)
+  const digits = digitsOf(text)
+  if (Number.isNaN(value) || digits === digitsOf(String(value))) return false
+  const mayBeId = Number.isInteger(value) && !/e/i.test(text)
+  return mayBeId || digits !== printfDigitsOf(value)
+}
+
+/** Returns why valid JSON cannot be stored as it is written. */
 export const findLoss = (json: string): string | undefined => {
   let level = 0
-  for (const token of json.match(tokens) ?? []) {
+  for (const token of tokensOf(json)) {
     if (token === "[" || token === "{") level++
     else if (token === "]" || token === "}") level--
     else if (isInexactNumber(token)) {

@@ -66,6 +66,32 @@ describe("a number", () => {
     assert.strictEqual(problemOf(store(Schema.BigDecimalFromString, `"0.${long}0"`)), "accepted")
   })
 
+  it.each([
+    ["19.989999999999998", 19.99],
+    ["-0.10000000000000001", -0.1],
+    ["1.0000000000000001e-05", 1e-5],
+    ["9.9999999999999992e+22", 1e23],
+    ["4.9406564584124654e-324", 5e-324],
+    // two ties, which C rounds to the even digit
+    ["64.000015258789062", 64 + 2 ** -16],
+    ["64.000045776367188", 64 + 3 * 2 ** -16]
+  ])("%s passes, because %%.17g prints it", (text, value) => {
+    assert.deepStrictEqual(parseJson(`[${text}]`), Result.succeed([value]))
+    assert.deepStrictEqual(store(Schema.Finite, text), Result.succeed(value))
+    assert.deepStrictEqual(store(Schema.FiniteFromString, `"${text}"`), Result.succeed(String(value)))
+    assert.deepStrictEqual(store(Schema.String, text), Result.succeed(text))
+  })
+
+  it.each(["72057594037927936", "72057594037927936.0", "19.989999999999999", "19.9899999999999981"])(
+    "%s is refused, because it may be an ID, or has other digits than its double",
+    (text) => expect(problemOf(parseJson(text))).toContain("cannot be stored exactly")
+  )
+
+  it("is found after a string with millions of escapes", () => {
+    const json = `["${"\\n".repeat(10_000_000)}",1234567890123456789]`
+    expect(problemOf(parseJson(json))).toContain("cannot be stored exactly")
+  })
+
   it.effect("passes if an export prints it", () =>
     Effect.gen(function*() {
       const bytes = yield* Effect.replicateEffect(Random.nextIntBetween(0, 255), 16_000)
@@ -99,6 +125,27 @@ describe("a time", () => {
       assert.deepStrictEqual(store(Schema.DateFromString, text), Result.succeed(dateOf(text).toISOString()))
     }
   )
+
+  it.each([
+    ["2027-01-08 12:00:00+00", "2027-01-08T12:00:00.000Z"],
+    ["2027-01-08 12:00:00.123+00", "2027-01-08T12:00:00.123Z"],
+    ["2027-01-08 12:00:00.12-08", "2027-01-08T20:00:00.120Z"],
+    ["2027-01-08T12:00:00.123000+0000", "2027-01-08T12:00:00.123Z"],
+    ["2027-01-08 12:00:00+0530", "2027-01-08T06:30:00.000Z"],
+    ["2027-01-08 12:00:00-03:30", "2027-01-08T15:30:00.000Z"],
+    ["0044-03-15 12:00:00Z", "0044-03-15T12:00:00.000Z"]
+  ])("%s is %s", (text, time) => {
+    assert.deepStrictEqual(store(Schema.Date, `{"$date":"${text}"}`), Result.succeed({ $date: time }))
+  })
+
+  it.each([
+    "2027-01-08 12:00:00",
+    "2027-01-08 12:00:00.123456+00",
+    "2027-02-30 12:00:00+00",
+    "2027-01-08 12:00:00+5",
+    "2027-01-08 12:00:00+05:",
+    "2027-01-08 12:00:00+0560"
+  ])("%s is no exact time with a zone", (text) => assert.isUndefined(parseTime(text)))
 
   it("is not moved to the next month by a schema", () => {
     const schema = Schema.Struct({ note: Schema.String, until: Schema.DateFromString })
