@@ -18,13 +18,13 @@ const maxBufferedLines = 200
  * Matches the log lines about joins. Once the cluster is ready, these lines are dropped from the buffer, because the
  * message "The cluster is ready" already says that the nodes have joined.
  */
-const joinLine = / INFO \(#\d+\): (member \S+ at \S+ joined|joined the cluster through .*) \{ node: '/
+const joinLine = /^\[[\d:.]+\] INFO \(#\d+\): (member \S+ at \S+ joined|joined the cluster through .*) \{ node: '/
 
 /**
  * Matches a line that is hidden while the processes stop. A leaving node asks its seeds for a member that stays. If it
  * finds a new member there, it logs "joined the cluster", which would look like a new start.
  */
-const rejoinLine = / INFO \(#\d+\): joined the cluster through .* \{ node: '/
+const rejoinLine = /^\[[\d:.]+\] INFO \(#\d+\): joined the cluster through .* \{ node: '/
 
 const errorLine = /^\[[\d:.]+\] (ERROR|FATAL) /
 

@@ -67,6 +67,13 @@ describe("the log of `dev`", () => {
   it.effect("appears at once with an error", () =>
     Effect.map(start("hello", "[12:00:00.000] ERROR (#7): no"), ({ printed }) => assert.lengthOf(printed, 2)))
 
+  it.effect("keeps a long line that only quotes lines about joins", () =>
+    Effect.gen(function*() {
+      const { log, printed } = yield* start(" INFO (#1): joined the cluster through ".repeat(100_000))
+      yield* log({ _tag: "Ready", dashboard: "", nodes: [] })
+      assert.lengthOf(printed, 2)
+    }))
+
   it.effect("holds at most 200 lines back", () =>
     Effect.map(start(...Array<string>(201).fill("x")), ({ printed }) => assert.lengthOf(printed, 201)))
 })

@@ -27,7 +27,7 @@ const lettersOf = (name: string): string => name.toLowerCase().replace(/[^a-z]/g
 const apparentParameters = ({ hash, pathname, searchParams }: URL): ReadonlyArray<readonly [string, string]> => {
   const parameters = [...searchParams].filter(([name]) => name !== "password").map((pair) => pair.join("="))
   const text = [pathname, ...parameters, hash].join("&")
-  return [...text.matchAll(/([\w-]+)\s*=\s*["']?([\w-]*)/g)].map(([, name, value]) => [name!, value!])
+  return [...text.matchAll(/(?<![\w-])([\w-]+)\s*=\s*["']?([\w-]*)/g)].map(([, name, value]) => [name!, value!])
 }
 
 /** Fails if the user asks for TLS in a way that the driver ignores. Only `sslmode` in the URL turns TLS on. */

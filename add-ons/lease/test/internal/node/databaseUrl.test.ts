@@ -55,6 +55,12 @@ describe("a node with a database URL", () => {
     (url) => start(Node({ seeds: ["127.0.0.1:1"] }), { GOSSIP_DATABASE_URL: url })
   )
 
+  it.live("finds a misplaced sslmode after a million other characters", () =>
+    Effect.gen(function*() {
+      const env = { GOSSIP_DATABASE_URL: `${unreachable}${"a".repeat(1_000_000)}&sslmode=require` }
+      assert.include(yield* refusal(Node({ seeds: ["127.0.0.1:1"] }), env), "misplaced sslmode")
+    }))
+
   it.live("does not take the escapes in the URL of a file for a variable", () =>
     Effect.gen(function*() {
       const { lines } = yield* start(

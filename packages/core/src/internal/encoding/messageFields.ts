@@ -17,9 +17,10 @@ export const maxMetadataSize = 512
 const printableAscii = /^[\x21-\x7e]+$/
 const printable = /^[^\s\p{C}]+$/u
 
-// names are checked in every message, so there is a fast path for ASCII names
+// Names are checked in every message, so there is a fast path for ASCII names. The length comes first, because `printable`
+// overflows the stack for millions of characters.
 const fitsName = (text: string, maxSize: number): boolean =>
-  printableAscii.test(text) ? text.length <= maxSize : printable.test(text) && toUtf8(text).length <= maxSize
+  text.length <= maxSize && (printableAscii.test(text) || (printable.test(text) && toUtf8(text).length <= maxSize))
 
 const isName = (maxSize: number) =>
   Schema.makeFilter((text: string) =>
