@@ -75,7 +75,7 @@ describe("a number", () => {
     // two ties, which C rounds to the even digit
     ["64.000015258789062", 64 + 2 ** -16],
     ["64.000045776367188", 64 + 3 * 2 ** -16]
-  ])("%s passes, because %%.17g prints it", (text, value) => {
+  ])("%s passes, because C prints its double so", (text, value) => {
     assert.deepStrictEqual(parseJson(`[${text}]`), Result.succeed([value]))
     assert.deepStrictEqual(store(Schema.Finite, text), Result.succeed(value))
     assert.deepStrictEqual(store(Schema.FiniteFromString, `"${text}"`), Result.succeed(String(value)))
