@@ -1,8 +1,10 @@
-import { GossipPersistence } from "@effect-gossip/services"
+/// <reference lib="esnext.temporal" />
+import { GossipPersistedCache, GossipPersistence } from "@effect-gossip/services"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Duration, Effect } from "effect"
+import { Duration, Effect, Exit } from "effect"
 import { Persistence } from "effect/persistence"
+import { Price } from "./prices.ts"
 import { suite } from "./suite.ts"
 
 const use = <A, E>(run: (store: Persistence.BackingPersistenceStore) => Effect.Effect<A, E>, storeId = "first") =>
@@ -37,6 +39,34 @@ suite(
       assert.isUndefined(yield* a(use(({ get }) => get("y"), "second")))
     }
   }
+)
+
+it.simulation(
+  "a store and a cache refuse a time to live that cannot be read exactly",
+  { nodes: 1, layer: GossipPersistence.layer },
+  Effect.fnUntraced(function*(sim) {
+    const inexact = () => Temporal.Duration.from("P1M15D")
+    const exact = () => Temporal.Duration.from("P45D")
+    const key = new Price({ id: "tea" })
+    const write = Effect.fnUntraced(function*(timeToLive: () => Duration.Input) {
+      const store = yield* (yield* Persistence.Persistence).make({ storeId: "store", timeToLive })
+      yield* store.set(key, Exit.succeed(1))
+    })
+    const get = Effect.fnUntraced(function*(timeToLive: () => Duration.Input, inMemoryTTL: () => Duration.Input) {
+      const options = { storeId: "cache", timeToLive, inMemoryTTL, store: "local" } as const
+      yield* (yield* GossipPersistedCache.make((_: Price) => Effect.succeed(1), options)).get(key)
+    })
+    const outcomeOf = (use: ReturnType<typeof get>) => Effect.map(sim.on("n0", Effect.exit(Effect.scoped(use))), String)
+
+    assert.match(yield* outcomeOf(write(inexact)), /option timeToLive: .*no fixed length/)
+    assert.match(
+      yield* outcomeOf(Effect.provide(get(inexact, exact), Persistence.layerMemory, { local: true })),
+      /option timeToLive: .*no fixed length/
+    )
+    assert.match(yield* outcomeOf(get(exact, inexact)), /option inMemoryTTL: .*no fixed length/)
+    assert.match(yield* outcomeOf(write(exact)), /^Success/)
+    assert.match(yield* outcomeOf(get(exact, exact)), /^Success/)
+  })
 )
 
 it.simulation(

@@ -1,12 +1,13 @@
 /** The recipes of the guide for tasks, through a deploy and a kill. `tests/repository/recipes/support.ts` explains such tests. */
-import { DurableEntity } from "@effect-gossip/cluster"
+import { DurableEntity, EntityTest } from "@effect-gossip/cluster"
 import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
 import { Status } from "@effect-gossip/core"
-import { Operation, Simulation } from "@effect-gossip/testkit"
+import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Array, type Context, Effect, Layer, Schema } from "effect"
+import { Array, Clock, type Context, DateTime, Effect, Layer, Schema } from "effect"
 import { Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
+import { TestClock } from "effect/testing"
 import { loadSample } from "../../../tests/repository/recipes/support.ts"
 
 const guide = "add-ons/cluster/docs/actors.md"
@@ -186,31 +187,56 @@ describe("Charge periodically", async () => {
   const Rental = Entity.make("Rental", [Rpc.make("Start"), Rpc.make("Stop")])
   const { Payments, Rentals, RentalsLive } = await loadSample<{
     Payments: Context.Service<"Payments", { readonly charge: Request }>
-    Rentals: Listed<{ readonly paidMinutes: number }>
+    Rentals: Listed<{ readonly paidMonths: number }>
     RentalsLive: Entities<"Payments">
   }>(guide, "class Payments", ["Payments", "Rentals", "RentalsLive"])
 
   const callAll = (tag: "Start" | "Stop") =>
     Effect.flatMap(Rental.client, (rental) => Effect.forEach(ids, (id) => rental(id)[tag]()))
 
+  it.effect("charges once a month, on the last day of a month that is too short", () => {
+    const charges: Array<string> = []
+    const charge = () => Effect.map(DateTime.now, (now) => void charges.push(DateTime.formatIsoDate(now)))
+    const entities = Layer.provide(RentalsLive, Layer.succeed(Payments, { charge }))
+    return Effect.gen(function*() {
+      yield* (yield* Rental.client)("ada").Start()
+      yield* TestClock.adjust("125 days")
+      assert.deepStrictEqual(charges, ["2028-01-31", "2028-02-29", "2028-03-31", "2028-04-30"])
+    }).pipe(
+      Effect.provide(EntityTest.layer(entities)),
+      (test) => Effect.andThen(TestClock.setTime(Date.parse("2027-12-31T12:00Z")), test)
+    )
+  })
+
   it.each(faults)("each charge is recorded, through $name and a cancellation during a charge", ({ inject }) => {
     const provider = makeProvider()
     run(
       Layer.provide(RentalsLive, Layer.succeed(Payments, { charge: provider.request("charge") })),
       Effect.fnUntraced(function*(sim) {
-        const untilCharge = (count: number) =>
-          sim.until(Effect.sync(() => ids.every((id) => provider.actionsOf(id).length === count)), {
+        const start = yield* onAny(sim, DateTime.now)
+        /** Moves the clocks forward, because it would take too long to simulate a month. */
+        const skipTo = Effect.fnUntraced(function*(months: number) {
+          const time = DateTime.toEpochMillis(DateTime.add(start, { months }))
+          for (const node of sim.running()) {
+            yield* sim.inject(Fault.clockJump(node, time - (yield* sim.on(node, Clock.currentTimeMillis))))
+          }
+        })
+        const untilCharge = Effect.fnUntraced(function*(count: number) {
+          yield* skipTo(count)
+          yield* sim.until(Effect.sync(() => ids.every((id) => provider.actionsOf(id).length === count)), {
             atMost: "70 seconds",
             every: "1 second"
           })
+        })
         yield* onAny(sim, callAll("Start"))
         yield* untilCharge(1)
         yield* inject(sim)
         yield* untilCharge(2)
         yield* onAny(sim, callAll("Stop"))
+        yield* skipTo(3)
         yield* sim.advance("70 seconds")
 
-        assert.deepStrictEqual(yield* statesOf(sim, Rentals), new Map(ids.map((id) => [id, { paidMinutes: 2 }])))
+        assert.deepStrictEqual(yield* statesOf(sim, Rentals), new Map(ids.map((id) => [id, { paidMonths: 2 }])))
         for (const id of ids) assert.lengthOf(provider.actionsOf(id), 2)
         provider.assertWasInterrupted()
       })

@@ -53,6 +53,7 @@ const mistakes: Record<string, readonly [Use, RegExp]> = {
   "a single pair for setAll of presence": [({ online }) => online.setAll(["key", "value"]), /list of pairs/],
   "a single key for deleteAll": [({ online }) => online.deleteAll("kim"), /list of keys/],
   "a misspelled unit": [({ users }) => users.set("k", {}, { timeToLive: { day: 5, hours: 1 } }), /expected a duration/],
+  "NaN in a duration": [({ users }) => users.set("k", {}, { timeToLive: { days: NaN, hours: 1 } }), /not a number/],
   "a date in the place of the options": [
     ({ users }) => users.set("k", {}, DateTime.toDate(DateTime.makeUnsafe(0))),
     /object with options/

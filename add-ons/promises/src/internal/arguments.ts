@@ -9,6 +9,12 @@ export const expectType = (type: "string" | "function", name: string, value: unk
   if (typeof value !== type) throw invalidOption(`${name} must be a ${type}, but it has the type ${typeof value}`)
 }
 
+/** Returns a duration in milliseconds. Throws `InvalidOption` unless it is a finite number that is not negative. */
+export const expectMillis = (name: string, milliseconds: number): number => {
+  if (Number.isFinite(milliseconds) && milliseconds >= 0) return milliseconds
+  throw invalidOption(`${name} must be a number of milliseconds, but it is ${String(milliseconds)}`)
+}
+
 /** Throws `InvalidOption` unless the options of a call are missing, or are an object with only known fields. */
 export const expectOptions = <Options extends object>(
   call: string,

@@ -349,6 +349,7 @@ describe("a defect in a protocol", () => {
     "the length of a piggybacked message": notes(send, () => ({ piggyback: () => [Uint8Array.of(100, 1)] })),
     "the size of piggybacked messages": notes(send, () => ({ piggyback: () => [Protocol.encode(Notes, note(2000))] })),
     "the delay of a timer": notes((context) => context.setTimer(NaN, () => {})),
+    "the type of the delay of a timer": notes((context) => context.setTimer([] as never, () => {})),
     "a check of its schema": { ...notes(send), messages: Picky },
     "the content of a message": notes((context, { address }) => context.send(address, invalid)),
     "the content of a response": notes(ask, () => ({ respond: () => invalid })),

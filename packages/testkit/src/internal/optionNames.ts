@@ -2,7 +2,6 @@
  * Finds options with an unknown name. Vitest checks no types, so a fault with a misspelled option would otherwise do
  * something else than the test says, and the test would still pass.
  */
-import * as Duration from "effect/Duration"
 import * as Predicate from "effect/Predicate"
 
 /** The names of all options of a type. The compiler refuses a value that lacks a name, or has one too many. */
@@ -41,18 +40,3 @@ export const checkOptionNames = <Options extends object>(
   const unknown = findUnknownOption(options, known)
   if (unknown !== undefined) throw new RangeError(`${owner}, option ${unknown.option}: ${unknown.problem}`)
 }
-
-const units: OptionNames<Duration.DurationObject> = {
-  weeks: true,
-  days: true,
-  hours: true,
-  minutes: true,
-  seconds: true,
-  milliseconds: true,
-  microseconds: true,
-  nanoseconds: true
-}
-
-/** Returns the unknown unit of a duration such as `{ second: 5 }`, which Effect would read as 0. */
-export const findUnknownUnit = (duration: Duration.Input): UnknownOption | undefined =>
-  Predicate.isObject(duration) && !Duration.isDuration(duration) ? findUnknownOption(duration, units) : undefined

@@ -1,10 +1,12 @@
 /** Makes calls from all nodes of a simulation, and waits for their ends. */
 import { InvalidOption, type Simulation, SimulationError } from "@effect-gossip/testkit/Simulation"
 import * as Cause from "effect/Cause"
-import * as Duration from "effect/Duration"
+import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
+import * as Schema from "effect/Schema"
+import { ExactDuration } from "../exactDuration.ts"
 
 /**
  * Options of `workload`.
@@ -44,7 +46,11 @@ interface Call<A, E> {
   readonly fiber: Fiber.Fiber<Outcome<A, E>>
 }
 
-const millis = (input: Duration.Input) => Duration.toMillis(Duration.fromInputUnsafe(input))
+const toMillis = (option: string, input: Duration.Input): Effect.Effect<number, SimulationError> =>
+  Effect.mapError(
+    Schema.decodeUnknownEffect(ExactDuration)(input),
+    ({ message }) => new SimulationError({ reason: new InvalidOption({ option, problem: message }) })
+  )
 
 /** The limit of each wait for faults and deploys. */
 const faultTimeout = "1 hour"
@@ -75,6 +81,9 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
     return yield* new SimulationError({ reason: new InvalidOption({ option: "calls", problem }) })
   }
 
+  const interval = yield* toMillis("every", every)
+  const limit = yield* toMillis("endsWithin", endsWithin)
+
   const waitUntil = (condition: () => boolean, atMost: Duration.Input) =>
     sim.until(Effect.sync(condition), { atMost, every: "100 millis" })
 
@@ -88,7 +97,7 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
       (exit): Outcome<A, E> => ({ index, node, start, end: sim.now(), exit })
     )
     calls.push({ index, node, start, fiber: yield* Effect.forkChild(outcome) })
-    yield* sim.advance(every)
+    yield* sim.advance(interval)
   }
 
   const haveAllFaultsStarted = () => sim.pending().length === 0
@@ -98,14 +107,14 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
   yield* sim.heal
   yield* waitUntil(haveFaultsAndDeploysEnded, faultTimeout)
   // Ignore this timeout, because the loop below fails with an error that names the open call.
-  yield* Effect.ignore(waitUntil(haveAllCallsEnded, endsWithin))
+  yield* Effect.ignore(waitUntil(haveAllCallsEnded, limit))
 
   const outcomes: Array<Outcome<A, E>> = []
   for (const { fiber, index, node, start } of calls) {
     const exit = fiber.pollUnsafe()
     if (exit === undefined) {
       const call = `call ${index} has started on ${node} at ${Math.round(start) / 1000} s`
-      return yield* new Cause.TimeoutError(`${call}, and has not ended ${millis(endsWithin) / 1000} s after the faults`)
+      return yield* new Cause.TimeoutError(`${call}, and has not ended ${limit / 1000} s after the faults`)
     }
     outcomes.push(yield* exit)
   }

@@ -45,6 +45,13 @@ it.effect("the storage sql without a client fails the start, and says that a URL
     assert.match((yield* Effect.flip(Layer.build(layer))).message, /needs a SqlClient.*GOSSIP_DATABASE_URL/)
   }))
 
+it.effect("a lockTimeout that cannot be read exactly fails the start", () =>
+  Effect.gen(function*() {
+    const options = { storage: "sql", lockTimeout: { seconds: 5, minutes: NaN } }
+    const layer = Layer.provide(GossipCluster.layer<"leases">(options as never), node("a", 1))
+    assert.match((yield* Effect.flip(Layer.build(layer))).message, /option lockTimeout: .*not a number/)
+  }))
+
 it.effect("the storage byo fails the start if one of its layers is missing, and names that layer", () =>
   Effect.gen(function*() {
     const layer = Layer.provide(GossipCluster.layer<"leases">({ storage: "byo" } as never), node("a", 1))

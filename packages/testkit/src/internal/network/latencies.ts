@@ -1,13 +1,13 @@
 /** Draws random latencies from their distributions, and encodes the distributions as JSON. */
+import { Durations } from "@effect-gossip/core/internal"
 import * as Duration from "effect/Duration"
-import * as Option from "effect/Option"
 import * as Predicate from "effect/Predicate"
 import type * as Random from "effect/Random"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { constant, type Input, type Latency } from "../../Latency.ts"
 import { millis } from "../faults/faultFields.ts"
-import { findUnknownOption, findUnknownUnit, type OptionNames } from "../optionNames.ts"
+import { findUnknownOption, type OptionNames } from "../optionNames.ts"
 import { exp, ln } from "./math.ts"
 
 /** Maximum latency, in milliseconds: a day. The limit keeps sums of latencies exact. */
@@ -96,21 +96,19 @@ const fieldNames: { readonly [Distribution in Latency as Distribution["_tag"]]: 
   Exponential: { _tag: true, mean: true, min: true }
 }
 
-/**
- * Describes a field that a latency does not have. For example, `{ min: 10, max: 50 }` lacks the `_tag` of a
- * distribution, and would count as a duration of 0.
- */
+/** Describes a field that a distribution does not have. */
 const describeUnknownField = (input: Input): string | undefined => {
   // The callers deal with an unknown distribution.
-  if (isLatency(input) && !Object.hasOwn(fieldNames, input._tag)) return undefined
-  const unknown = isLatency(input) ? findUnknownOption(input, fieldNames[input._tag]) : findUnknownUnit(input)
+  if (!isLatency(input) || !Object.hasOwn(fieldNames, input._tag)) return undefined
+  const unknown = findUnknownOption(input, fieldNames[input._tag])
   return unknown === undefined ? undefined : `option ${unknown.option}: ${unknown.problem}`
 }
 
 const toMillis = (name: string, input: Duration.Input): Result.Result<number, string> => {
-  const duration = Duration.fromInput(input)
-  const millis = Option.isNone(duration) ? NaN : Duration.toMillis(duration.value)
-  return Number.isFinite(millis) && millis >= 0 && !Number.isNaN(input)
+  const duration = Durations.read(input)
+  if (Result.isFailure(duration)) return Result.fail(`${name}: ${duration.failure}`)
+  const millis = Duration.toMillis(duration.success)
+  return Number.isFinite(millis) && millis >= 0
     ? Result.succeed(millis)
     : Result.fail(`${name}: expected a finite duration of 0 or more, received ${String(input)}`)
 }

@@ -45,6 +45,7 @@ export const run = Effect.fnUntraced(function*<A, E, R = never, E2 = never, R2 =
   yield* setStartTime(options.startTime)
   const network = yield* SimulatedNetwork.make({ seed: options.seed, link: options.link })
   const interval = yield* positiveMillis("checkEvery", checkEvery)
+  const settle = options.settle === undefined ? undefined : millis(options.settle)
   const nodesScope = yield* Scope.make()
   // Virtual time has already seeded the randomness of the program and of its fakes.
   const isVirtualTime = Option.isSome(yield* Effect.serviceOption(VirtualTime.VirtualTime))
@@ -64,7 +65,7 @@ export const run = Effect.fnUntraced(function*<A, E, R = never, E2 = never, R2 =
         built.reporterOf(undefined)
       )
       const { endedAt, healedAt, remaining } = yield* endFaults(built, interval)
-      yield* simulation.advance(options.settle ?? settleTime(schedule, invariants, interval))
+      yield* simulation.advance(settle ?? settleTime(schedule, invariants, interval))
       yield* checks.finish(atMost ?? maxWaiting)
       // A run without invariants must also wait for the last start, which can still fail. `watchTimeLimit` ends this wait.
       while (nodes.all.some(Nodes.isStarting)) yield* TestClock.adjust(interval)

@@ -5,10 +5,12 @@
  * A run has a time limit, so that a program that waits forever fails early. Time that the test advances on purpose, with
  * `advance` or `until`, does not count towards that limit. The time of `advanceUntilDone` does count.
  */
+import { Durations } from "@effect-gossip/core/internal"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
+import * as Result from "effect/Result"
 import * as TestClock from "effect/testing/TestClock"
 import type * as VirtualTime from "../../VirtualTime.ts"
 import { millis } from "../faults/faultFields.ts"
@@ -28,7 +30,9 @@ export const maxWaiting = 20 * 60_000
 
 /** Converts an option to milliseconds. Fails with `InvalidOption` unless it is above 0. */
 export const positiveMillis = (option: string, input: Duration.Input): Effect.Effect<number, SimulationError> => {
-  const duration = Option.match(Duration.fromInput(input), { onNone: () => NaN, onSome: Duration.toMillis })
+  const read = Durations.read(input)
+  if (Result.isFailure(read)) return Nodes.fail(new InvalidOption({ option, problem: read.failure }))
+  const duration = Duration.toMillis(read.success)
   return duration > 0
     ? Effect.succeed(duration)
     : Nodes.fail(new InvalidOption({ option, problem: `expected a duration above 0, received ${String(input)}` }))
@@ -40,8 +44,6 @@ export const makeTimeControl = (timing: Timing.Timing, virtualTime: VirtualTime.
   /** Advances time, and extends the limit of the run by the same duration. */
   const advance = (duration: Duration.Input) =>
     Effect.suspend(() => {
-      // Effect reads NaN as 0, so the test would go on without the time that it has asked for.
-      if (Number.isNaN(duration)) return Effect.die(new RangeError("expected a duration, received NaN"))
       timeLimit += millis(duration)
       return TestClock.adjust(duration)
     })
@@ -69,7 +71,7 @@ export const makeTimeControl = (timing: Timing.Timing, virtualTime: VirtualTime.
   ) {
     yield* checkOptions(options, { atMost: true, every: true })
     const { atMost, every = "10 millis" } = options
-    const limit = Duration.toMillis(Duration.fromInputUnsafe(atMost))
+    const limit = millis(atMost)
     const step = yield* positiveMillis("every", every)
     const start = timing.now()
     const timeLeft = () => start + limit - timing.now()

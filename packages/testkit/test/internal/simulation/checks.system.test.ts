@@ -153,8 +153,8 @@ describe("a run that would check nothing", () => {
   })
 
   it("fails if a duration is invalid, instead of advancing by 0 ms", () => {
-    assert.include(outcomeOf({}, (sim) => sim.advance(NaN)), "received NaN")
-    assert.include(outcomeOf({}, (sim) => sim.advance({ second: 30 } as never)), "option second")
+    assert.include(outcomeOf({}, (sim) => sim.advance(NaN)), "NaN is not a duration")
+    assert.include(outcomeOf({}, (sim) => sim.advance({ second: 30 } as never)), `the unit "second"`)
   })
 
   it("fails if no node has started", () => {

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.temporal" />
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Scheduler } from "effect"
 import { advance, makeStore, settle, startBox } from "../alone.ts"
@@ -16,6 +17,44 @@ const scripts: Scripts = {
 }
 
 describe("a timer", () => {
+  const startWith = (options: object) =>
+    startBox(boxes({ ...scripts, later: (state) => state.setTimer("fire", options as never) }))
+
+  it.effect.each([
+    { after: Temporal.Duration.from({ months: 1 }) },
+    { after: { day: 30 } },
+    { after: new Date(5) },
+    { after: NaN },
+    { after: "1 month" },
+    { at: null },
+    { at: Temporal.Instant.fromEpochMilliseconds(5) }
+  ])(
+    "refuses a time that cannot be read exactly, and names `at` (%#)",
+    Effect.fnUntraced(function*(options) {
+      const { run } = yield* startWith(options)
+      assert.include(yield* run("later"), "`at`")
+      yield* advance(1)
+      assert.strictEqual(yield* run("get"), "")
+    })
+  )
+
+  it.effect.each([
+    { after: Temporal.Duration.from({ days: 30 }), seconds: 30 * 86_400 },
+    { after: -5000, seconds: 0 }
+  ])(
+    "with an exact delay runs after $seconds s",
+    Effect.fnUntraced(function*({ after, seconds }) {
+      const { run } = yield* startWith({ after })
+      yield* run("later")
+      if (seconds > 0) {
+        yield* advance(seconds - 1)
+        assert.strictEqual(yield* run("get"), "")
+      }
+      yield* advance(1)
+      assert.strictEqual(yield* run("get"), "fired")
+    })
+  )
+
   it.effect(
     "replaces one with the same name, and can be cancelled",
     Effect.fnUntraced(function*() {

@@ -1,0 +1,15 @@
+/** Checks the results of a `timeToLive` function before Effect reads them, because it would read a month as zero. */
+import { OptionSchema } from "@effect-gossip/core/AddOn"
+import { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
+import type * as Duration from "effect/Duration"
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+
+const decode = Schema.decodeUnknownResult(OptionSchema.requiredDuration({ minimum: -Infinity, maximum: Infinity }))
+
+/** Returns the duration in milliseconds. Throws an `InvalidOption` if it cannot be read exactly. */
+export const exactMillis = (option: string, input: Duration.Input): number =>
+  Result.getOrThrowWith(
+    decode(input),
+    ({ message }) => new GossipError({ reason: new InvalidOption({ option, problem: message }) })
+  )
