@@ -7,4 +7,9 @@ describe("the published packages", () => {
     const required = Object.keys({ ...dependencies, ...peerDependencies })
     assert.deepStrictEqual(required, ["@standard-schema/spec", "socket.io-adapter", "socket.io"])
   })
+
+  it.each(["@msgpack/msgpack", "socket.io-adapter"])("name an exact version of %s, which decides a format", (name) => {
+    const { dependencies, devDependencies } = JSON.parse(read("add-ons/promises/package.json"))
+    assert.match({ ...dependencies, ...devDependencies }[name], /^\d+\.\d+\.\d+$/)
+  })
 })
