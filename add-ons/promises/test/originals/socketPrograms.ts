@@ -17,6 +17,8 @@ const payloads = {
   binary: () => ({ file: Buffer.of(1, 2), bytes: Uint8Array.of(3), buffer: Uint8Array.of(4).buffer }),
   date: () => new Date(1_700_000_000_123),
   error: () => Object.assign(new Error("failed"), { code: 7 }),
+  withoutJsonForm: () => [new Date(NaN), /a/, new Headers({ a: "1" }), new URLSearchParams("a=1"), [1].values()],
+  reservedNames: () => ({ constructor: "Lotus", prototype: true }),
   toJson: () => ({ secret: 1, toJSON: () => "public" }),
   mapWithToJson: () => Object.assign(new Map([["a", 1]]), { toJSON: () => ({ a: 1 }) }),
   cycleInSet: (list: unknown) => new Set([list]),
