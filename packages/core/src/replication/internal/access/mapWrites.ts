@@ -200,6 +200,8 @@ export const makeMapWrites = Effect.fnUntraced(function*<K, V>(
     if (Result.isSuccess(givenKey) && prefix?.matches(toBinaryString(givenKey.success)) === false) {
       return { _tag: "Skip" }
     }
+    // A backup can have the write of a CRDT with this map's name. It is no entry of the map, and the peers would refuse it.
+    if (Result.isSuccess(givenKey) && givenKey.success.length === 0 && request.isBackup) return { _tag: "Skip" }
     const isChecked = !request.isBackup && line.unreadable !== true
     const key = isChecked ? Result.flatMap(givenKey, importKey) : givenKey
     if (Result.isFailure(key)) return bad(`the key is invalid: ${key.failure}`)
