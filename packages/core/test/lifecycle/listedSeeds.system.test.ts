@@ -1,5 +1,6 @@
-/** Tests a deployed node whose only seed is itself, and the deploy that changes the ports of the seeds. */
+/** Tests deployed nodes whose seeds do not list all members, and the deploy that changes the ports of the seeds. */
 import { Readiness, ReplicaStore, ReplicatedMap, Status } from "@effect-gossip/core"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { ConfigProvider, Effect, Layer, Option, Schema } from "effect"
@@ -82,20 +83,84 @@ describe("a single process", () => {
         }
         assert.deepStrictEqual(seconds, [...expected])
         if (expected[1] > 0) assert.include(lines.join(), "GOSSIP_INITIAL_CLUSTER_STATE=new")
+        assert.notInclude(lines.join(), "still builds its layers")
       }))
   }
 })
 
-it.simulation(
-  "three new nodes with one seed start at once",
-  { nodes: 3, start: false, layer, gossip: { seeds: ["n0"] }, parts: Production },
-  (sim) =>
-    Effect.gen(function*() {
-      const start = (name: string) => Effect.andThen(sim.start(name), sim.on(name, ready))
-      yield* Effect.forEach(["n0", "n1", "n2"], start, { concurrency: 3 })
-      assert.isBelow(sim.now(), 4000)
-    })
-)
+const startAll = (sim: Simulation.Simulation<Flags>, names: ReadonlyArray<string>, suffix = "") =>
+  Effect.forEach(names, (name) => Effect.andThen(sim.start(name, { id: name + suffix }), sim.on(name, ready)), {
+    concurrency: "unbounded"
+  })
+
+describe("processes that restart together keep the values of their cluster, and are soon ready", () => {
+  const cases = {
+    "the only seed and a second process": { seeds: ["n0"], how: "crash", seconds: 60 },
+    "two seeds": { seeds: ["n0", "n1"], how: "stop", seconds: 1 },
+    "two seeds that were killed": { seeds: ["n0", "n1"], how: "kill", seconds: 1 },
+    "two seeds after 10 minutes without power": { seeds: ["n0", "n1"], how: "crash", seconds: 600 },
+    "two seeds with host names": { seeds: ["web1:7946", "web2:7946"], how: "stop", seconds: 1 }
+  } as const
+  for (const [title, { how, seconds, seeds }] of Object.entries(cases)) {
+    const hosts = { web1: ["n0"], web2: ["n1"] }
+    const options = { nodes: 4, start: false, layer, gossip: { seeds }, hosts, parts: Production }
+    it.simulation(title, options, (sim) =>
+      Effect.gen(function*() {
+        yield* startAll(sim, ["n0", "n1", "n2", "n3"])
+        yield* sim.on("n3", setSale)
+        yield* sim.advance("5 seconds")
+        yield* Effect.forEach(["n0", "n1"], (name) => sim[how](name), { concurrency: 2 })
+        yield* sim.advance(seconds * 1000)
+        yield* Effect.timeout(startAll(sim, ["n0", "n1"], "-again"), "10 seconds")
+        yield* sim.advance("10 seconds")
+        for (const name of sim.running()) assert.isTrue(yield* sim.on(name, getSale))
+      }))
+  }
+})
+
+it("a process that is no seed keeps the values, although it has waited long for its seed", () => {
+  const options = { nodes: 5, start: false, layer: Flags.layer, gossip: { seeds: ["n0", "n1"] }, parts: Production }
+  for (let seed = 0; seed < 16; seed++) {
+    Simulation.runSync({ ...options, seed }, (sim) =>
+      Effect.gen(function*() {
+        yield* startAll(sim, ["n0", "n1", "n2", "n3", "n4"])
+        yield* sim.on("n4", setSale)
+        yield* sim.advance("2 seconds")
+        yield* Effect.forEach(["n0", "n1", "n2"], (name) => sim.stop(name), { concurrency: 3 })
+        const restart = (name: string) => Effect.andThen(startAll(sim, [name], "-again"), sim.on(name, writeDefault))
+        yield* Effect.all([restart("n2"), Effect.delay(restart("n0"), 40_000 + seed * 700)], { concurrency: 2 })
+        yield* sim.advance("20 seconds")
+        assert.isTrue(yield* sim.on("n4", getSale))
+      }))
+  }
+})
+
+describe("three processes that start together", () => {
+  const Disk = Layer.merge(Production, ReplicaStore.layerKeyValueStore())
+  const seeds = ["n0", "n1"]
+  const cases = {
+    "wait at each cold start with a list of seeds": [{ gossip: { seeds } }, [30, 30]],
+    "wait only once with disks": [{ gossip: { seeds }, parts: Disk }, [30, 0]],
+    "do not wait in a new cluster": [{ gossip: { seeds, initialClusterState: "new" } }, [0, 0]],
+    "do not wait behind one name": [{ gossip: { seeds: ["shop:7946"] } }, [0, 0]],
+    "do not wait if that name is repeated": [{ gossip: { seeds: ["shop:7946", "shop:7946"] } }, [0, 0]]
+  } as const
+  const names = ["n0", "n1", "n2"]
+  for (const [title, [own, expected]] of Object.entries(cases)) {
+    const options = { nodes: 3, start: false, layer, hosts: { shop: names }, parts: Production, ...own }
+    it.simulation(title, options, (sim) =>
+      Effect.gen(function*() {
+        for (const [index, seconds] of expected.entries()) {
+          const startedAt = sim.now()
+          yield* startAll(sim, names, `-${index}`)
+          assert.closeTo(sim.now() - startedAt, 1000 * seconds + 2000, 2000)
+          yield* sim.advance("10 seconds")
+          for (const name of names) assert.isEmpty((yield* sim.on(name, Status.Status.use(({ get }) => get))).problems)
+          yield* Effect.forEach(names, (name) => sim.stop(name), { concurrency: 3 })
+        }
+      }))
+  }
+})
 
 it.simulation("a deploy to other ports works if the seeds list both ports", {
   nodes: ["old1", "old2", "old3", "new1", "new2", "new3"],
