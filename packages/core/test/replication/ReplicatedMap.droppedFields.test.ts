@@ -71,6 +71,14 @@ describe("an update that drops a stored field", () => {
     )
   })
 
+  it("logs the fields of a struct that has none in its schema", () => {
+    const Shelf = Schema.Struct({ count: Schema.Int, settings: Schema.Struct({}), notes: Schema.Unknown })
+    const stored = { count: 1, settings: { color: "red" }, notes: { text: "new" } }
+    assert.deepStrictEqual(loggedFields(Shelf, [stored], (shelf) => ({ ...shelf, count: 2, notes: {} })), [
+      "settings.color"
+    ])
+  })
+
   it("logs the field of an element that has only moved", () => {
     const fields = loggedFields(Schema.Array(Price), [[{ cents: 1 }, milk]], (prices) => prices.slice(1))
     assert.deepStrictEqual(fields, ["[].currency"])
@@ -107,6 +115,14 @@ describe("an update logs no field", () => {
     })
     const stored = { note: "n", gift: milk, items: [milk, { cents: 5 }], byName: { milk } }
     assert.isEmpty(loggedFields(Cart, [stored], ({ items }) => ({ items: items.slice(1), byName: {} })))
+  })
+
+  it("of an element that the function removes, while it adds or changes another", () => {
+    const Prices = Schema.Array(Price)
+    const tea = { cents: 5 }
+    assert.isEmpty(loggedFields(Prices, [[milk, tea]], (prices) => [...prices.slice(1), { cents: 9 }]))
+    assert.isEmpty(loggedFields(Prices, [[tea, milk]], (prices) => [{ cents: 9 }, ...prices.slice(0, 1)]))
+    assert.isEmpty(loggedFields(Prices, [[tea, milk]], (prices) => prices.slice(0, 1).map(raise)))
   })
 
   it("of a member of a union that the function replaces by another", () => {

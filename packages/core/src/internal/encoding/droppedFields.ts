@@ -2,7 +2,8 @@
  * Finds the stored fields that a change of a value erases, because the schema lacks them.
  *
  * It compares plain values with the encoded side of the schema. A field that the schema converts or omits is declared
- * on that side, so it does not count. Neither does a field whose parent the change has removed.
+ * on that side, so it does not count. Neither does a field whose parent the change has removed. A part whose encoded side
+ * declares no fields, such as JSON text, is not compared, because a lost field cannot be told from a converted one there.
  */
 import * as Predicate from "effect/Predicate"
 import type * as Schema from "effect/Schema"
@@ -28,19 +29,21 @@ const identityOf = (element: unknown): string => Cbor.encodeWith(element, toBina
 
 /**
  * Returns what has become of each element of a list, which is `undefined` for a removed element. An element that is no
- * longer in the list counts as changed if the list has a new element.
+ * longer in the list counts as changed if a new element has its place: the same distance from the last kept element.
  */
 const findSuccessors = (before: List, after: List): List => {
   const formerIds = before.map(identityOf)
   const nextIds = after.map(identityOf)
   const former = new Set(formerIds)
-  const next = new Set(nextIds)
-  const added = after.filter((_, index) => !former.has(nextIds[index]!)).values()
-  let successor: unknown
-  return before.map((element, index) => {
-    if (next.has(formerIds[index]!)) return element
-    successor = added.next().value ?? successor
-    return successor
+  const nextIndexes = new Map(nextIds.map((id, index) => [id, index]))
+  let place = 0
+  return formerIds.map((id) => {
+    const keptAt = nextIds[place] === id ? place : nextIndexes.get(id)
+    const isReplaced = place < after.length && !former.has(nextIds[place]!)
+    if (keptAt === undefined && !isReplaced) return undefined
+    const index = keptAt ?? place
+    place = index + 1
+    return after[index]
   })
 }
 
@@ -64,7 +67,7 @@ const fieldOf = (fields: unknown, name: string): unknown =>
   Predicate.isObject(fields) && Object.hasOwn(fields, name) ? fields[name] : undefined
 
 function* findInObject(
-  { indexSignatures, propertySignatures }: SchemaAST.Objects,
+  { indexSignatures, propertySignatures }: Pick<SchemaAST.Objects, "indexSignatures" | "propertySignatures">,
   { after, before, stored }: Change<unknown>,
   path: string
 ): Generator<string> {
@@ -87,6 +90,12 @@ function* find(ast: SchemaAST.AST | undefined, change: Change<unknown>, path: st
       return yield* findInObject(ast, change, path)
     case "Arrays":
       return yield* findInList(ast, change, path)
+    case "Unknown": {
+      // This is also the encoded side of a struct without fields. Unlike `Schema.Unknown`, that struct keeps no field.
+      const keepsNoField = Predicate.isObject(change.before) && Object.keys(change.before).length === 0
+      if (keepsNoField) yield* findInObject({ indexSignatures: [], propertySignatures: [] }, change, path)
+      return
+    }
     case "Suspend":
       return yield* find(ast.thunk(), change, path)
     case "Union": {
