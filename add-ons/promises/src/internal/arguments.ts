@@ -1,5 +1,12 @@
 /** Checks the arguments that an application passes to the methods of a node. */
+import { format } from "effect/Formatter"
 import { invalidOption } from "./errors.ts"
+
+const maxQuotedLength = 200
+
+/** Quotes a refused argument. A long text gets only its length, because it may come from a request, and end in a log. */
+export const describeArgument = (value: unknown): string =>
+  typeof value === "string" && value.length > maxQuotedLength ? `a text of ${value.length} characters` : format(value)
 
 /**
  * Throws `InvalidOption` unless an argument has the expected type. A caller in plain JavaScript has no compiler that
