@@ -19,14 +19,20 @@
  * ```
  *
  * After a refusal, the node can try other peers in the same round, which the paper calls _hunting_.
+ *
+ * With the default options, a node _follows answers_: it counts each answer at once, and makes its next contact when the
+ * last one is answered. It needs rounds only for large rumors, and after a lost answer. A round then also repeats the
+ * unanswered pushes to one peer, each at most `k` times (`silentPeers.ts`).
  */
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
 import { RecentMap } from "../../../internal/collections/recentMap.ts"
+import type { Peer } from "../../../node/Protocol.ts"
 import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
 import { idsOf, packIds } from "../messages.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
+import { SilentPeers } from "./silentPeers.ts"
 
 /** The decoded `RumorMongering.Options`, which explains each field. `roundInterval` is in milliseconds. */
 interface Settings {
@@ -82,6 +88,9 @@ class RumorMongering implements StrategyInstance {
   readonly #host: Host
   readonly #pushes: boolean
   readonly #pulls: boolean
+  readonly #pushesOnArrival: boolean
+  readonly #followsAnswers: boolean
+  readonly #silentPeers: SilentPeers
   /**
    * The rumors that this node is spreading, in order of arrival. If they do not all fit into one contact, the rumors
    * that were sent move to the end.
@@ -95,12 +104,17 @@ class RumorMongering implements StrategyInstance {
   /** Peers to which this node has offered a contact in this round, and that have not responded yet. */
   readonly #offered = new Set<Address>()
   #huntsLeft = 0
+  /** The push whose answer starts the next contact. */
+  #awaited: { readonly to: Address; readonly id: number } | undefined
 
   constructor(settings: Settings, host: Host) {
     this.#settings = settings
     this.#host = host
     this.#pushes = settings.mode !== "pull"
     this.#pulls = settings.mode !== "push"
+    this.#pushesOnArrival = settings.eager && this.#pushes && settings.connectionLimit === Infinity
+    this.#followsAnswers = this.#pushesOnArrival && !this.#pulls && settings.interest === "feedback"
+    this.#silentPeers = new SilentPeers(maxPerContact, settings.k)
     // in pull mode, a node pulls in every round, even if it has no rumors
     if (this.#pulls) host.requestRounds()
   }
@@ -116,28 +130,32 @@ class RumorMongering implements StrategyInstance {
     this.#hot.set(rumor.id, hot)
     if (from !== undefined) this.#sendFeedback(from, rumor.id, true)
     this.#host.requestRounds()
-    if (this.#settings.eager && this.#pushes && this.#settings.connectionLimit === Infinity) {
-      const [peer] = this.#host.selector.next(1)
-      if (peer !== undefined) this.#push(peer.address, hot)
-    }
+    const peer = this.#pushesOnArrival ? this.#nextPeer(from) : undefined
+    if (peer === undefined) return
+    const awaited = this.#awaited
+    this.#push(peer.address, hot)
+    // Keep waiting for the earlier push, because a stream of new rumors would otherwise postpone the next contact.
+    if (awaited !== undefined) this.#awaited = awaited
   }
 
   // All contacts in a round count as simultaneous, so a rumor that first arrived in this round is reported as new to
-  // every sender.
+  // every sender. A node that follows answers reports it only to the first.
   onDuplicate(rumor: Rumor, from: Address): void {
     this.#updateRound()
-    this.#sendFeedback(from, rumor.id, this.#arrived.has(rumor.id))
+    this.#sendFeedback(from, rumor.id, !this.#followsAnswers && this.#arrived.has(rumor.id))
   }
 
   forget(ids: ReadonlyArray<number>): void {
     for (const id of ids) this.#hot.delete(id)
+    this.#silentPeers.forget(ids)
   }
 
   #sendFeedback(to: Address, id: number, wasNew: boolean): void {
     if (this.#settings.interest === "blind") return
     const feedback = { _tag: "Feedback", strategy: kinds.rumorMongering } as const
     const ids = packIds([id])
-    this.#host.send(to, wasNew ? { ...feedback, fresh: ids } : { ...feedback, known: ids })
+    if (!wasNew) return this.#host.send(to, { ...feedback, known: ids })
+    this.#host.send(to, this.#followsAnswers ? { ...feedback, fresh: ids, exact: true } : { ...feedback, fresh: ids })
   }
 
   // ---------------------------------------------------------------------------
@@ -156,7 +174,7 @@ class RumorMongering implements StrategyInstance {
     }
   }
 
-  #onFeedback({ fresh, known, refused }: Of<"Feedback">, from: Address): void {
+  #onFeedback({ exact, fresh, known, refused }: Of<"Feedback">, from: Address): void {
     for (const id of idsOf(fresh)) {
       const hot = this.#hot.get(id)
       if (hot !== undefined) hot.wasNew = true
@@ -165,12 +183,33 @@ class RumorMongering implements StrategyInstance {
       const hot = this.#hot.get(id)
       if (hot !== undefined) hot.wasKnown = true
     }
+    const isExact = fresh === undefined || exact === true
+    if (this.#followsAnswers) this.#onAnswer([...idsOf(fresh), ...idsOf(known)], from, isExact)
     if (refused === undefined || !this.#offered.has(from)) return
     this.#offered.delete(from)
     if (this.#huntsLeft === 0) return
     this.#huntsLeft--
     const [peer] = this.#host.selector.next(1)
     if (peer !== undefined) this.#contact(peer.address)
+  }
+
+  /**
+   * Counts an answer, and makes the next contact if this node was waiting for it.
+   *
+   * @param isExact false if the peer reports a rumor as fresh for a whole round. If such answers started contacts, this
+   *   node would keep pushing until that round ends
+   */
+  #onAnswer(ids: ReadonlyArray<number>, from: Address, isExact: boolean): void {
+    this.#silentPeers.remove(from, ids)
+    for (const id of ids) {
+      const hot = this.#hot.get(id)
+      if (hot !== undefined && this.#evaluateContacts(hot)) this.#hot.delete(id)
+    }
+    if (this.#awaited?.to !== from || !ids.includes(this.#awaited.id)) return
+    this.#awaited = undefined
+    const peer = isExact && this.#hot.size > 0 ? this.#nextPeer(from) : undefined
+    if (peer === undefined) return
+    for (const hot of this.#nextRumors()) if (!hot.rumor.isLarge) this.#push(peer.address, hot)
   }
 
   #onPull({ have }: Of<"Pull">, from: Address): void {
@@ -209,12 +248,15 @@ class RumorMongering implements StrategyInstance {
 
   onRound(): boolean {
     this.#updateRound()
+    this.#awaited = undefined
+    const repetition = this.#silentPeers.takeRepetition(this.#round)
+    repetition?.rumors.forEach((rumor) => this.#host.push(repetition.to, rumor))
     if (this.#pulls || this.#hot.size > 0) {
       this.#huntsLeft = this.#settings.hunting
       const [peer] = this.#host.selector.next(1)
       if (peer !== undefined) this.#contact(peer.address)
     }
-    return this.#pulls || this.#hot.size > 0
+    return this.#pulls || this.#hot.size > 0 || !this.#silentPeers.isEmpty
   }
 
   /** Ends the previous round if a new one has begun. */
@@ -226,15 +268,16 @@ class RumorMongering implements StrategyInstance {
     this.#accepted.reset()
     this.#offered.clear()
     for (const [id, hot] of this.#hot) {
-      const hasLostInterest = this.#evaluateRound(hot)
+      const hasLostInterest = this.#evaluateContacts(hot)
       if (hasLostInterest) this.#hot.delete(id)
     }
   }
 
   /**
-   * Evaluates and resets the contacts of the previous round. Returns whether the node should stop spreading the rumor.
+   * Evaluates and resets the contacts of the previous round, or the one that has just been answered. Returns whether the
+   * node should stop spreading the rumor.
    */
-  #evaluateRound(hot: HotRumor): boolean {
+  #evaluateContacts(hot: HotRumor): boolean {
     const { interest, k, stop } = this.#settings
     const { isSent, rumor, wasKnown, wasNew } = hot
     hot.isSent = false
@@ -270,9 +313,22 @@ class RumorMongering implements StrategyInstance {
     this.#host.send(to, ids.length === 0 ? { _tag: "Pull", strategy } : { _tag: "Pull", strategy, have: packIds(ids) })
   }
 
+  /** Chooses a peer. If the node follows answers, and draws the peer that it has just heard from, it draws once more. */
+  #nextPeer(heardFrom: Address | undefined): Peer | undefined {
+    const [peer] = this.#host.selector.next(1)
+    const hasRumor = this.#followsAnswers && peer !== undefined && peer.address === heardFrom
+    return hasRumor ? this.#host.selector.next(1)[0] : peer
+  }
+
   #push(to: Address, hot: HotRumor): void {
+    const { rumor } = hot
     hot.isSent = true
-    this.#host.push(to, hot.rumor)
+    // A peer does not answer the announcement of a large rumor that it has.
+    if (this.#followsAnswers && !rumor.isLarge) {
+      this.#awaited = { to, id: rumor.id }
+      this.#silentPeers.onPush(to, rumor, this.#round)
+    }
+    this.#host.push(to, rumor)
   }
 
   /**
