@@ -24,6 +24,9 @@ import { operationsCommand } from "./promises/bench/operations/command.ts"
 import * as limiting from "./services/bench/limiter.ts"
 import * as services from "./services/bench/measure.ts"
 
+// Lets the nodes of this process and of its children keep their maps in memory.
+process.env["NODE_ENV"] ||= "development"
+
 const calling = Command.make(
   "calls",
   {

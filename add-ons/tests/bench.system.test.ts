@@ -7,7 +7,7 @@ import type * as calls from "../cluster/bench/calls/measure.ts"
 type CallFigures = Effect.Success<ReturnType<typeof calls.measure>>["figures"] & { readonly holds: boolean }
 
 const bench = (...args: ReadonlyArray<string>) =>
-  runSync(process.execPath, [path.join(import.meta.dirname, "../bench.ts"), ...args])
+  runSync(process.execPath, [path.join(import.meta.dirname, "../bench.ts"), ...args], { env: { NODE_ENV: undefined } })
 
 const hasRedis = isInstalled("redis-server") || process.env["CI"] !== undefined
 

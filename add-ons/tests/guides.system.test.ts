@@ -31,5 +31,6 @@ it.live("the first programs of the guides also work together in one process", ()
     const App = Layer.mergeAll(...guides.map((guide) => guide.App))
     const program = Effect.all(guides.map((guide) => guide.program), { concurrency: "unbounded" })
     ${ending}`
-  return expectOutput(folder, { code, nodes: "2", terminals: 1, lines: programs.flatMap(({ lines }) => lines) })
+  const lines = programs.flatMap((program) => program.lines)
+  return expectOutput(folder, { code, nodes: "2", terminals: 1, lines, variables: { NODE_ENV: undefined } })
 })

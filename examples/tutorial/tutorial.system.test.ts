@@ -32,8 +32,10 @@ for (const file of ["join.ts", "spread.ts", "share.ts", "heal.ts", "crash.ts"]) 
 
 it.live("two processes of main.ts print what the tutorial shows", () =>
   Effect.gen(function*() {
-    const env = { GOSSIP_LOCAL_DIRECTORY: yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped()) }
-    const lines = outputOf("node main.ts tea").split("\n").map((line) => new RegExp(line.replaceAll(/[()]/g, "\\$&")))
+    const folder = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
+    const env = { GOSSIP_LOCAL_DIRECTORY: folder, NODE_ENV: "development" }
+    const shown = outputOf(`NODE_ENV=${env.NODE_ENV} node main.ts tea`)
+    const lines = shown.split("\n").map((line) => new RegExp(line.replaceAll(/[()]/g, "\\$&")))
     const tea = yield* start(pathOf("main.ts"), ["tea"], env)
     yield* tea.wrote(lines[0]!)
     yield* start(pathOf("main.ts"), ["cake"], env)

@@ -27,8 +27,9 @@ export const check = Effect.fnUntraced(function*(project: string) {
   const cwd = yield* fs.makeTempDirectoryScoped({ directory: project })
   yield* write(cwd, "package.json", "{}")
   yield* write(cwd, "main.ts", program)
+  const env = { ...variables(project), NODE_ENV: "development" }
   for (const node of [tool("oldest-node/bin/node"), process.execPath]) {
-    const output = yield* run(node, [tool("tsx/dist/cli.mjs"), "main.ts"], { cwd, env: variables(project) })
+    const output = yield* run(node, [tool("tsx/dist/cli.mjs"), "main.ts"], { cwd, env })
     Assert.match(output, /last login: 1970-01-01T00:00:00\.005Z/)
   }
 

@@ -151,7 +151,8 @@ export const check = Effect.fnUntraced(function*(project: string) {
     withOptions({ cluster: "tls", tls }),
     withPortableCipher
   ]
-  for (const program of programs) Assert.match(yield* runInCommonJs(project, program), /price: 3/)
+  const laptop = { NODE_ENV: "development" }
+  for (const program of programs) Assert.match(yield* runInCommonJs(project, program, laptop), /price: 3/)
 
   // An error of the second copy must also name the variable that has caused it.
   const tlsFiles = { GOSSIP_TLS_CERT: tls.cert, GOSSIP_TLS_KEY: tls.key, GOSSIP_TLS_CA: tls.ca }

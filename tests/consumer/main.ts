@@ -77,6 +77,10 @@ const program = Effect.gen(function*() {
   const installs = [checkLibraryAlone(library), followReadmes(tools, [mainReadme, ...readmes]), checkAllLoad(all)]
   yield* Effect.all(installs, { concurrency: "unbounded" })
   yield* checkProject(tools.folder)
+  for (const [name, variables] of readmes.flatMap(({ scripts }) => [...scripts])) {
+    const env = { ...Command.variables(tools.folder), ...variables }
+    yield* step(`ran ${name} as its README says`, run(process.execPath, [name], { cwd: tools.folder, env }))
+  }
   yield* checkProductionInstall(tools.folder)
 
   const page = Path.join(tools.folder, "page.mjs")

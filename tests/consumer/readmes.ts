@@ -1,7 +1,7 @@
 /** Finds the install commands and the programs in the READMEs. */
 import * as NodeFS from "node:fs"
 import * as Path from "node:path"
-import { extract } from "../support/doctest.ts"
+import { extract, hasRealNode, variablesOf } from "../support/doctest.ts"
 import { root } from "../support/processes.ts"
 
 export interface Readme {
@@ -13,6 +13,8 @@ export interface Readme {
   readonly prepare: string
   /** The programs of the README, by file name. */
   readonly programs: ReadonlyMap<string, string>
+  /** The programs that start a real node and end by themselves, each with the variables that the README names. */
+  readonly scripts: ReadonlyMap<string, ReturnType<typeof variablesOf>>
 }
 
 const block = (text: string, opening: string): string | undefined =>
@@ -26,8 +28,11 @@ export const parseReadme = (path: string): Readme => {
   const quickstart = block(text, "ts quickstart")
   if (quickstart !== undefined) programs.set("main.ts", quickstart)
   const prefix = path === "README.md" ? "readme" : Path.basename(Path.dirname(path))
-  for (const { code, line, use } of extract(path, text)) {
-    programs.set(`${prefix}-${line}${use === "tests" ? ".test" : ""}.ts`, code)
+  const scripts = new Map<string, ReturnType<typeof variablesOf>>()
+  for (const example of extract(path, text)) {
+    const name = `${prefix}-${example.line}${example.use === "tests" ? ".test" : ""}.ts`
+    programs.set(name, example.code)
+    if (example.use === "run" && hasRealNode(example)) scripts.set(name, variablesOf(example))
   }
-  return { path, install, prepare: block(text, "sh project") ?? "", programs }
+  return { path, install, prepare: block(text, "sh project") ?? "", programs, scripts }
 }

@@ -73,7 +73,8 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
     node: (name: string) => nodes.get(name)!,
 
     start: Effect.fnUntraced(function*(name: string, machine: Machine, { env, flags = [] }: Launch = {}) {
-      const node = yield* machine.start([...flags, application], { ...local, ...shared, GOSSIP_NAME: name, ...env })
+      const variables = { ...local, GOSSIP_IN_MEMORY: "true", ...shared, GOSSIP_NAME: name, ...env }
+      const node = yield* machine.start([...flags, application], variables)
       nodes.set(name, node)
       yield* Effect.timeoutOrElse(node.wrote(/listens at/), {
         duration: "60 seconds",

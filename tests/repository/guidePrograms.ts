@@ -8,6 +8,8 @@
  * - "text output nodes=2": `effect-gossip dev -n 2 main.ts`.
  * - "text output terminals=2": `node main.ts` twice, with the names `a` and `b`. The block shows the output of `a`.
  *
+ * The program has `NODE_ENV=development` only if its section says so.
+ *
  * Each line of the block must appear in the output. The order does not matter, because several processes write at the
  * same time. `…` stands for any text, such as a time or a port.
  */
@@ -16,7 +18,7 @@ import { assert } from "@effect/vitest"
 import { Effect, FileSystem } from "effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { extract } from "../support/doctest.ts"
+import { extract, variablesOf } from "../support/doctest.ts"
 import { read } from "../support/layout.ts"
 import { root, startCommand } from "../support/processes.ts"
 
@@ -29,6 +31,7 @@ interface Program {
   /** The number of times that the test starts the program. */
   readonly terminals: number
   readonly lines: ReadonlyArray<string>
+  readonly variables: ReturnType<typeof variablesOf>
 }
 
 export const programsOf = (file: string): Array<Program> => {
@@ -37,8 +40,9 @@ export const programsOf = (file: string): Array<Program> => {
   const blocks = text.matchAll(/^```text output(?: nodes=(\d+)| terminals=(\d))?\n([^]*?)^```/gm)
   return Array.from(blocks, ({ 1: nodes, 2: terminals = "1", 3: shown = "", index }) => {
     const line = text.slice(0, index).split("\n").length
-    const { code } = examples.findLast((example) => example.line < line)!
-    return { code, nodes, terminals: Number(terminals), lines: shown.split("\n").filter((line) => line.trim() !== "") }
+    const example = examples.findLast((example) => example.line < line)!
+    const lines = shown.split("\n").filter((line) => line.trim() !== "")
+    return { code: example.code, nodes, terminals: Number(terminals), lines, variables: variablesOf(example) }
   })
 }
 
@@ -53,12 +57,12 @@ export const save = (target: string, code: string): string => {
 
 /** Saves a program in `folder`, and runs it in a cluster of its own, until it has written all its lines. */
 export const expectOutput = Effect.fnUntraced(
-  function*(folder: string, { code, lines, nodes, terminals }: Program) {
+  function*(folder: string, { code, lines, nodes, terminals, variables }: Program) {
     const main = save(`${folder}/main.ts`, code)
     const cwd = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped()
     const args = nodes === undefined ? [main] : [command, "dev", "-n", nodes, main]
     const startAs = Effect.fnUntraced(function*(name: string) {
-      const env = { GOSSIP_LOCAL_DIRECTORY: cwd, GOSSIP_NAME: terminals > 1 ? name : undefined }
+      const env = { ...variables, GOSSIP_LOCAL_DIRECTORY: cwd, GOSSIP_NAME: terminals > 1 ? name : undefined }
       const child = yield* startCommand(process.execPath, args, { cwd, env })
       yield* Effect.addFinalizer(() => Effect.andThen(child.interrupt, child.ended))
       return child

@@ -20,12 +20,27 @@ export interface Example {
   readonly code: string
   /** `run`: run as a test. `tests`: defines tests itself. `check`: only type-checked. */
   readonly use: "run" | "tests" | "check"
+  /** The text that tells a reader how to run the example: its section of a page, or its doc comment. */
+  readonly section: string
 }
+
+/** Returns whether an example starts a node on real sockets, which reads the variables of its process. */
+export const hasRealNode = ({ code }: Example): boolean => /\b(NodeGossip|LeaseNode)\.layer\(|\bawait join\(/.test(code)
+
+/** Returns the `NODE_ENV` with which a reader runs an example. Vitest's own value would hide a missing instruction. */
+export const variablesOf = ({ section }: Example): { readonly NODE_ENV: string | undefined } => ({
+  NODE_ENV: section.includes("NODE_ENV=development") ? "development" : undefined
+})
 
 const docComment = /\/\*\*[\s\S]*?\*\//g
 const fence = /^[ \t]*(?:\* ?)?```ts[ \t]+(import\.meta\.vitest.*)\n([\s\S]*?)^[ \t]*(?:\* ?)?```/gm
 
 const lineAt = (text: string, index: number): number => text.slice(0, index).split("\n").length
+
+const sectionAt = (page: string, index: number): string => {
+  const headings = Array.from(page.matchAll(/^#{2,} /gm), (heading) => heading.index)
+  return page.slice(headings.findLast((start) => start <= index), headings.find((start) => start > index))
+}
 
 export const extract = (file: string, text: string): ReadonlyArray<Example> => {
   const isMarkdown = file.endsWith(".md")
@@ -39,7 +54,8 @@ export const extract = (file: string, text: string): ReadonlyArray<Example> => {
         line,
         name: name?.[1] ?? `line ${line}`,
         code: isMarkdown ? body : body.replace(/^[ \t]*\* ?/gm, ""),
-        use: / check\b/.test(info) ? "check" : / tests\b/.test(info) ? "tests" : "run"
+        use: / check\b/.test(info) ? "check" : / tests\b/.test(info) ? "tests" : "run",
+        section: isMarkdown ? sectionAt(text, index) : comment[0]
       }
     })
   )

@@ -4,7 +4,8 @@ import { isInstalled, runSync } from "../../../tests/support/processes.ts"
 
 const main = path.join(import.meta.dirname, "../../src/bench/main.ts")
 
-const bench = (...args: ReadonlyArray<string>) => runSync(process.execPath, [main, ...args])
+const bench = (...args: ReadonlyArray<string>) =>
+  runSync(process.execPath, [main, ...args], { env: { NODE_ENV: undefined } })
 
 /** A command with this `PATH` finds neither Git nor Go. */
 const withoutPrograms = { env: { PATH: import.meta.dirname } }

@@ -57,6 +57,7 @@ export const makeMachine = (
     const child = spawn(process.execPath, args, {
       cwd: folder,
       env: {
+        NODE_ENV: "test",
         PATH: process.env.PATH,
         HOME: folder,
         NO_COLOR: "1",

@@ -4,7 +4,7 @@ import { NodeGossip } from "@effect-gossip/node"
 import { afterEach, assert, beforeEach, describe, it, vi } from "@effect/vitest"
 import { Context, Effect, Layer, Option, Schema } from "effect"
 import * as Fs from "node:fs"
-import { type Decision, decide, type Situation } from "../../src/internal/missingStore.ts"
+import { decide, type Decision, type Situation } from "../../src/internal/missingStore.ts"
 import { refusal, start, temporaryDirectory } from "../nodes.ts"
 
 const schemas = { key: Schema.String, value: Schema.Boolean }
