@@ -1,6 +1,6 @@
 import * as Option from "effect/Option"
 import { assert, describe, expect, it } from "vitest"
-import { extract, toModule } from "../support/doctest.ts"
+import { extract, toModule, variablesOf } from "../support/doctest.ts"
 import { assertEqual } from "../support/doctestAssert.ts"
 
 const fence = "```"
@@ -24,14 +24,27 @@ describe("doctest", () => {
       `// ${fence}ts import.meta.vitest`
     ].join("\n")
     assert.deepStrictEqual(extract("x.ts", source), [
-      { line: 5, name: "adds", code: "const x = {\n  a: 1 }\n", use: "run" }
+      {
+        line: 5,
+        name: "adds",
+        code: "const x = {\n  a: 1 }\n",
+        use: "run",
+        section: source.slice(source.indexOf("/**"), source.indexOf("*/") + 2)
+      }
     ])
     const markdown = `# Title\n\n${fence}ts import.meta.vitest check\nserve()\n${fence}\n\n${fence}sh\nls\n${fence}\n
 ${fence}ts import.meta.vitest tests name="a check"\nit()\n${fence}\n`
     assert.deepStrictEqual(extract("x.md", markdown), [
-      { line: 3, name: "line 3", code: "serve()\n", use: "check" },
-      { line: 11, name: "a check", code: "it()\n", use: "tests" }
+      { line: 3, name: "line 3", code: "serve()\n", use: "check", section: markdown },
+      { line: 11, name: "a check", code: "it()\n", use: "tests", section: markdown }
     ])
+  })
+
+  it("gives a sample NODE_ENV only if its own section names it", () => {
+    const sample = `${fence}ts import.meta.vitest\nrun()\n${fence}\n`
+    const page = `# Title\n${sample}## Maps\n${sample}Run it with NODE_ENV=development.\n### Topics\n${sample}`
+    const modes = extract("x.md", page).map((example) => variablesOf(example).NODE_ENV)
+    assert.deepStrictEqual(modes, [undefined, "development", undefined])
   })
 
   it("turns `// =>` into assertions", () => {

@@ -44,6 +44,7 @@ const namesOfLibrary = [
   ...commands,
   ...flags,
   ...routes,
+  "NODE_ENV",
   ...Object.keys(Effect).map((name) => `Effect.${name}`),
   ...Object.keys(Layer).map((name) => `Layer.${name}`)
 ]
