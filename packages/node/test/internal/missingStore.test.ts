@@ -73,12 +73,14 @@ it.live("a node is ready after any choice, in development, in a test, and withou
 
 it.live("a deployed node that joins a cluster takes the data, stays unready, and passes the data on", () =>
   Effect.gen(function*() {
-    const old = yield* start(Main({ inMemory: true }), production)
+    // Without this setting, a node that finds no ready member at its listed seeds waits for `joinTimeout`.
+    const env = { ...production, GOSSIP_INITIAL_CLUSTER_STATE: "new" }
+    const old = yield* start(Main({ inMemory: true }), env)
     yield* Context.get(old.context, Flags).set("sale", true)
     let former = old
     // The second successor finds no ready node, as in a second `pm2 reload`.
     for (let reload = 0; reload < 2; reload++) {
-      const next = yield* start(Main({ seeds: [(yield* former.membership.self).address] }), production)
+      const next = yield* start(Main({ seeds: [(yield* former.membership.self).address] }), env)
       assert.deepStrictEqual(yield* Context.get(next.context, Flags).get("sale"), Option.some(true))
       assert.deepStrictEqual((yield* next.readiness.check).map(({ name }) => name), ["store of app/Flags"])
       assert.match(next.lines.join("\n"), /this node stays unready because of app\/Flags: .*GOSSIP_IN_MEMORY=true/)
@@ -88,7 +90,7 @@ it.live("a deployed node that joins a cluster takes the data, stays unready, and
 
     const repaired = yield* start(
       Main({ seeds: [(yield* former.membership.self).address], inMemory: true }),
-      production
+      env
     )
     yield* repaired.readiness.await
     assert.deepStrictEqual(yield* Context.get(repaired.context, Flags).get("sale"), Option.some(true))
