@@ -36,10 +36,14 @@ export const checkDockerfile = Effect.fnUntraced(function*(project: string) {
   const fs = yield* FileSystem.FileSystem
   const [, dockerfile] = /```dockerfile\n(.*?)```/su.exec(read("docs/deploying.md"))!
   const image = yield* fs.makeTempDirectoryScoped()
-  for (const line of dockerfile!.split("\n")) {
+  const cache = yield* fs.makeTempDirectoryScoped()
+  for (const line of dockerfile!.replaceAll("\\\n", "").split("\n")) {
     const [instruction, ...words] = line.split(" ")
     // The remaining commands prepare a volume, and need root.
     if (instruction === "RUN" && words[0] === "npm") yield* shell(image, words.join(" "))
+    if (instruction === "RUN" && words[0] === "node") {
+      yield* shell(image, `export NODE_COMPILE_CACHE='${cache}'; ${words.join(" ")}`)
+    }
     if (instruction !== "COPY") continue
     const target = Path.join(image, words.at(-1)!)
     for (const source of words.slice(0, -1)) {
@@ -49,7 +53,14 @@ export const checkDockerfile = Effect.fnUntraced(function*(project: string) {
     }
   }
   const [main] = /(?<=^CMD \["node", ")[^"]+/mu.exec(dockerfile!)!
-  const node = yield* start(Path.join(image, main), [], { ...variables(image), GOSSIP_NAME: "image" })
+  const env = {
+    ...variables(image),
+    GOSSIP_NAME: "image",
+    NODE_COMPILE_CACHE: cache,
+    NODE_DEBUG_NATIVE: "COMPILE_CACHE"
+  }
+  const node = yield* start(Path.join(image, main), [], env)
+  yield* node.wrote(/cache for ESM \S+@effect-gossip\/core\S+ was accepted/u)
   yield* node.wrote(/image says: /u)
   yield* checkDoctor(image, ["image"])
 }, Effect.scoped)

@@ -94,7 +94,7 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
   let published = 0
   const running = () => started.filter(({ name }) => !stoppedAt.has(name))
 
-  const startProcess = Effect.fnUntraced(function*(index: number) {
+  const startProcess = Effect.fnUntraced(function*(index: number, compileCache?: string) {
     const name = `node-${index + 1}`
     const env = {
       GOSSIP_NAME: name,
@@ -103,8 +103,8 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
       GOSSIP_KEYS: key,
       SPREAD: spread,
       PROCESSES: String(size),
-      // This cache would shorten our start, but it is not a default of Node.js.
-      NODE_COMPILE_CACHE: undefined
+      // This cache is not a default of Node.js, so only one row has it.
+      NODE_COMPILE_CACHE: compileCache
     }
     const startedAt = now()
     const child = yield* startCommand(command, args, { env })
@@ -117,7 +117,7 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
   const othersThan = (member: Process) => running().filter((other) => other !== member)
 
   yield* startProcess(0)
-  yield* Effect.forEach(Array.range(1, size - 1), startProcess, { concurrency: 2 })
+  yield* Effect.forEach(Array.range(1, size - 1), (index) => startProcess(index), { concurrency: 2 })
 
   return {
     /** Waits until each process knows all others. */
@@ -148,10 +148,11 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
       return Option.map(receivedAt, (time) => time - publishedAt)
     }),
 
-    /** Starts a further process, and returns the milliseconds until all others know it. */
-    add: Effect.gen(function*() {
-      const added = yield* startProcess(started.length)
-      return (yield* awaitAll(othersThan(added), `joined ${added.name}`)) - added.startedAt
+    /** Starts a further process. Returns the milliseconds until all others know it, and its CPU time until then. */
+    add: Effect.fnUntraced(function*(compileCache?: string) {
+      const added = yield* startProcess(started.length, compileCache)
+      const millis = (yield* awaitAll(othersThan(added), `joined ${added.name}`)) - added.startedAt
+      return { millis, cpuMillis: (yield* usageOf(added)).cpuMicros / 1000 }
     }),
 
     /** Kills or freezes the oldest process except the seed. Returns the milliseconds until all have declared it dead. */

@@ -33,6 +33,16 @@ const buildPeer = Effect.gen(function*() {
   return { file, version, go }
 })
 
+/** Fills a compile cache as the guide's `Dockerfile` does, which only imports the libraries. Returns its folder. */
+const fillCompileCache = Effect.fnUntraced(function*(cwd: string) {
+  const fs = yield* FileSystem.FileSystem
+  const folder = yield* fs.makeTempDirectoryScoped({ prefix: "compile-cache-" })
+  const libraries = ["effect", "@effect/platform-node/NodeRuntime", "@effect-gossip/core", "@effect-gossip/node"]
+  const imports = libraries.map((name) => `import "${name}"`).join(";")
+  yield* run(process.execPath, ["--input-type=module", "--eval", imports], { cwd, env: { NODE_COMPILE_CACHE: folder } })
+  return folder
+})
+
 const describeMachine = (): string =>
   `${Os.availableParallelism()} cores of ${Os.cpus()[0]?.model ?? Os.machine()}, ` +
   `${Math.round(Os.totalmem() / 2 ** 30)} GiB, ${Os.type()}`
@@ -47,7 +57,7 @@ export const memberlistCommand = Command.make(
       max: 1000,
       default: 100
     }),
-    trials: int("trials", "Trials with a killed process, and with a frozen one", { min: 1, max: 100, default: 5 }),
+    trials: int("trials", "Trials of each kind with a killed, frozen or new process", { min: 1, max: 100, default: 5 }),
     settle,
     idle: int("idle", "Seconds for which idle processes are measured", { min: 1, max: 3600, default: 60 }),
     json
@@ -59,6 +69,8 @@ export const memberlistCommand = Command.make(
       gossip: [process.execPath, yield* build.program(Path.join(import.meta.dirname, "process.ts"))],
       memberlist: [peer.file]
     }
+
+    const compileCache = yield* fillCompileCache(build.folder)
 
     const falseDeaths = { gossip: 0, memberlist: 0 }
     const start = Effect.fnUntraced(function*(library: Library, spread: Cluster.Spread) {
@@ -76,7 +88,7 @@ export const memberlistCommand = Command.make(
     const rows: Array<Row> = []
     for (const [index, name] of only.entries()) {
       yield* progress(`Running part ${index + 1} of ${only.length}: ${name}`)
-      rows.push(...yield* parts[name]({ ...options, start }))
+      rows.push(...yield* parts[name]({ ...options, compileCache, start }))
     }
 
     const machine = describeMachine()
@@ -89,10 +101,15 @@ export const memberlistCommand = Command.make(
       { title: "memberlist", value: falseDeaths.memberlist, unit: "processes", atMost: 0 }
     ]
     const advice = "A false death distorts the figures. If there is one, repeat the run on a quiet machine."
+    const targets = Report.checksOf(rows)
     yield* report({
-      tables: [Report.tableOf(title, rows), checksTable("Running processes that were declared dead", checks, advice)],
+      tables: [
+        Report.tableOf(title, rows),
+        ...targets.length === 0 ? [] : [checksTable("Targets", targets)],
+        checksTable("Running processes that were declared dead", checks, advice)
+      ],
       figures: { ...options, machine, versions, ...Report.figuresOf(rows), falseDeaths },
-      holds: allHold(checks)
+      holds: allHold([...targets, ...checks])
     }, json)
   }, Effect.scoped)
 ).pipe(
@@ -102,10 +119,11 @@ export const memberlistCommand = Command.make(
 
     direct     The origin sends a message to each member (2 minutes).
     gossip     All processes forward a message in rounds (3 minutes).
-    failures   Processes join, and are killed or frozen (2 minutes).
+    failures   Processes are killed or frozen (2 minutes).
+    starts     Processes join, without and with the compile cache of Node.js (1 minute).
     idle       The processes do nothing (5 minutes).
 
-  Only "gossip" changes our defaults. The rows have no targets. The command fails if a
-  running process was declared dead, because that distorts the figures.`),
-  Command.withShortDescription("Compare messages, failures and idle costs with memberlist: about 12 minutes, with Go")
+  Only "gossip" changes our defaults. The command fails if a rumor or a start misses its
+  target, or if a running process was declared dead, because that distorts the figures.`),
+  Command.withShortDescription("Compare messages, failures and idle costs with memberlist: about 13 minutes, with Go")
 )

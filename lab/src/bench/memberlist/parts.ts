@@ -1,8 +1,8 @@
 /**
  * The parts of `pnpm bench memberlist`. Each part runs one scenario with both libraries, and returns its rows.
  *
- * Where the processes mostly wait for timers, the clusters run at the same time. Direct messages depend on free cores,
- * so their clusters run one after the other.
+ * Where the processes mostly wait for timers, the clusters run at the same time. Direct messages and starts depend on free
+ * cores, so their clusters run one after the other.
  */
 import { Effect } from "effect"
 import * as Cluster from "./cluster.ts"
@@ -12,6 +12,8 @@ export type Library = "gossip" | "memberlist"
 
 /** The flags of the command, and a function that starts a cluster. */
 export interface Options extends Record<"messages" | "trials" | "settle" | "idle", number> {
+  /** The folder of a filled compile cache. */
+  readonly compileCache: string
   readonly start: (library: Library, spread: Cluster.Spread) => ReturnType<typeof Cluster.start>
 }
 
@@ -77,10 +79,21 @@ const failures = Effect.fnUntraced(function*(options: Options) {
   const samples = yield* runInBoth(options, (cluster) => Scenarios.failures(cluster, options.trials))
   return rowsOf("Time until all processes know", samples, [
     { key: "killed", title: "of a killed process", unit: "s" },
-    { key: "frozen", title: "of a frozen process", unit: "s" },
-    { key: "join", title: "of a new process", unit: "s" }
+    { key: "frozen", title: "of a frozen process", unit: "s" }
   ])
 }, Effect.scoped)
+
+const starts = Effect.fnUntraced(function*({ compileCache, start, trials }: Options) {
+  const run = Effect.fnUntraced(function*(library: Library) {
+    return yield* Scenarios.starts(yield* start(library, "direct"), trials, compileCache)
+  }, Effect.scoped)
+  return rowsOf("A new process", { gossip: yield* run("gossip"), memberlist: yield* run("memberlist") }, [
+    { key: "join", title: "time until all know it", unit: "s" },
+    { key: "joinWithCache", title: "the same with the compile cache", unit: "s" },
+    { key: "startCpu", title: "its CPU time until then", unit: "s" },
+    { key: "startCpuWithCache", title: "the same with the compile cache", unit: "s" }
+  ])
+})
 
 const idle = Effect.fnUntraced(function*(options: Options) {
   const samples = yield* runInBoth(options, (cluster) => Scenarios.idle(cluster, options))
@@ -91,4 +104,4 @@ const idle = Effect.fnUntraced(function*(options: Options) {
   ])
 }, Effect.scoped)
 
-export const parts = { direct, gossip, failures, idle }
+export const parts = { direct, gossip, failures, starts, idle }

@@ -1,7 +1,8 @@
 /** The table and the JSON of `pnpm bench memberlist`. */
+import type { Check } from "../../shared/checks.ts"
 import { format, formatSummary, quantile, summarize } from "../../shared/statistics.ts"
 import { table } from "../../shared/table.ts"
-import type { Row } from "./parts.ts"
+import type { Library, Row } from "./parts.ts"
 
 /** With fewer samples, the 90th percentile says little more than the maximum, so it is left out. */
 const samplesForP90 = 50
@@ -17,6 +18,27 @@ export const figuresOf = (rows: ReadonlyArray<Row>) =>
     name,
     { unit, gossip: statisticsOf(gossip), memberlist: statisticsOf(memberlist) }
   ]))
+
+/** Returns the checks of the rows that have a target. */
+export const checksOf = (rows: ReadonlyArray<Row>): ReadonlyArray<Check> => {
+  const medianOf = (name: string, library: Library): number | undefined => {
+    const row = rows.find((row) => row.name === name)
+    return row && quantile(row[library], 0.5)
+  }
+  const ratio = (title: string, unit: string, atMost: number, ours?: number, other?: number): ReadonlyArray<Check> =>
+    ours === undefined || other === undefined ? [] : [{ title, value: ours / other, unit, atMost }]
+  const rumor = "rumorMongeringTime"
+  return [
+    ...ratio("time of a rumor", "× memberlist", 0.2, medianOf(rumor, "gossip"), medianOf(rumor, "memberlist")),
+    ...ratio(
+      "CPU time of a start with the compile cache",
+      "× without it",
+      0.75,
+      medianOf("startCpuWithCache", "gossip"),
+      medianOf("startCpu", "gossip")
+    )
+  ]
+}
 
 const cellOf = (samples: ReadonlyArray<number>): string => {
   const { p90, ...summary } = statisticsOf(samples)

@@ -60,17 +60,27 @@ export const messages = Effect.fnUntraced(
 /** Kills and freezes processes. A further process joins before each failure, so that the cluster keeps its size. */
 export const failures = Effect.fnUntraced(function*(cluster: Cluster, trials: number) {
   const trial = Effect.fnUntraced(function*(signal: "SIGKILL" | "SIGSTOP") {
-    const joined = yield* cluster.add
+    yield* cluster.add()
     // The pause ends at a random point of the probe interval, which is 1 s in both libraries.
     yield* pauseBetween(1000, 2000)
-    return { joined, died: yield* cluster.stop(signal) }
+    return (yield* cluster.stop(signal)) / 1000
   })
   yield* pauseAfterStart
-  const kills = yield* Effect.replicateEffect(trial("SIGKILL"), trials)
-  const freezes = yield* Effect.replicateEffect(trial("SIGSTOP"), trials)
   return {
-    killed: kills.map(({ died }) => died / 1000),
-    frozen: freezes.map(({ died }) => died / 1000),
-    join: [...kills, ...freezes].map(({ joined }) => joined / 1000)
+    killed: yield* Effect.replicateEffect(trial("SIGKILL"), trials),
+    frozen: yield* Effect.replicateEffect(trial("SIGSTOP"), trials)
+  }
+})
+
+/** Adds processes, in turn without and with the compile cache of Node.js. A program in Go ignores that cache. */
+export const starts = Effect.fnUntraced(function*(cluster: Cluster, trials: number, compileCache: string) {
+  const add = (cache?: string) => Effect.tap(cluster.add(cache), pauseBetween(1000, 2000))
+  yield* pauseAfterStart
+  const pairs = yield* Effect.replicateEffect(Effect.all({ plain: add(), cached: add(compileCache) }), trials)
+  return {
+    join: pairs.map(({ plain }) => plain.millis / 1000),
+    joinWithCache: pairs.map(({ cached }) => cached.millis / 1000),
+    startCpu: pairs.map(({ plain }) => plain.cpuMillis / 1000),
+    startCpuWithCache: pairs.map(({ cached }) => cached.cpuMillis / 1000)
   }
 })

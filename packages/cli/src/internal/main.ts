@@ -1,37 +1,45 @@
 #!/usr/bin/env node
-/** The entry point of the executable `effect-gossip`. It handles signals, runs the command and sets the exit code. */
-import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import * as NodeServices from "@effect/platform-node/NodeServices"
-import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
-import * as Runtime from "effect/Runtime"
-import * as Cli from "./cli.ts"
-import * as Interruption from "./interruption.ts"
-import * as StandardOutput from "./standardOutput.ts"
+/**
+ * The entry point of the executable `effect-gossip`. It turns the compile cache of Node.js on, and then loads the
+ * command. The cache covers only later imports, so this file imports nothing but modules of Node.js.
+ */
+import * as Fs from "node:fs"
+import * as Module from "node:module"
+import * as Os from "node:os"
+import * as Path from "node:path"
 
-// Treat a closed terminal or pipe like SIGTERM. The command then shuts down normally, so `dev` stops its processes.
-const stop = () => process.emit("SIGTERM", "SIGTERM")
-process.on("SIGHUP", stop)
-process.stdout.on("error", stop)
-// Ignore the second SIGINT. After Ctrl-C, this process gets one SIGINT from the terminal, and a package manager
-// forwards another one. The second may arrive after `runMain` has removed its own listener, and would then kill the
-// process.
-process.once("SIGINT", () => process.once("SIGINT", () => {}))
+const writableByAll = 0o002
+const accessOfOtherUsers = 0o077
 
-/** Exits after all output is written, because writes to a pipe may still be pending. */
-const exitAfterOutput = (code: number): void => {
-  if (StandardOutput.currentState() === "Open") process.stdout.write("", () => process.exit(code))
-  else process.exit(code)
+/** Creates a folder unless it exists. Throws if it belongs to another user. Windows has no user ids. */
+const makeOwnFolder = (path: string, forbiddenAccess: number): void => {
+  Fs.mkdirSync(path, { recursive: true, mode: 0o700 })
+  if (process.geteuid === undefined) return
+  const { mode, uid } = Fs.statSync(path)
+  if (uid !== process.geteuid() || (mode & forbiddenAccess) !== 0) throw new Error(`${path} is not private`)
 }
 
-/** A shell reports this code for a process that SIGPIPE has ended. */
-const closedOutputCode = 141
+/**
+ * Node.js runs the code in the cache, so no other user may be able to change it. The default of Node.js is in the shared
+ * temporary folder. The home folder can belong to another user too, as under `sudo`.
+ */
+const makeCacheFolder = (): string => {
+  // A user without a home folder gets none.
+  const home = Fs.realpathSync(Os.homedir())
+  const folder = Path.join(home, ".cache", "effect-gossip", "compile")
+  makeOwnFolder(home, writableByAll)
+  makeOwnFolder(Path.join(home, ".cache"), writableByAll)
+  makeOwnFolder(Path.dirname(folder), writableByAll)
+  makeOwnFolder(folder, accessOfOtherUsers)
+  return folder
+}
 
-NodeRuntime.runMain(Effect.provide(Cli.run(process.argv.slice(2)), NodeServices.layer), {
-  teardown: (exit) => {
-    if (Exit.isSuccess(exit)) exitAfterOutput(Number(exit.value))
-    else if (Interruption.isNormalEnd(exit)) exitAfterOutput(0)
-    else if (StandardOutput.currentState() === "Closed") exitAfterOutput(closedOutputCode)
-    else Runtime.defaultTeardown(exit, exitAfterOutput)
-  }
-})
+try {
+  // The processes of `dev` inherit the variable.
+  process.env["NODE_COMPILE_CACHE"] ||= makeCacheFolder()
+  Module.enableCompileCache()
+} catch {
+  // Without the cache, the command only starts more slowly.
+}
+
+await import("./run.ts")
