@@ -38,7 +38,7 @@ export const command = Command.make(
       Flag.withDefault(false)
     ),
     eager: Flag.Boolean("eager").pipe(
-      Flag.withDescription("Whether rumor mongering pushes a new rumor before the next round"),
+      Flag.withDescription("Whether rumor mongering makes its contacts without waiting for a round"),
       Flag.withDefault(true)
     ),
     timing: Flags.timing("asynchronous"),

@@ -94,7 +94,7 @@ export const command = Command.make(
     }),
     hunting: int("hunting", "Other peers that are tried when a contact was refused", { min: 0, max: 100, default: 0 }),
     eager: Flag.Boolean("eager").pipe(
-      Flag.withDescription("Push a rumor to one peer as soon as it is heard, as nodes do by default"),
+      Flag.withDescription("Make contacts without waiting for a round, as nodes do by default"),
       Flag.withDefault(false)
     ),
     timing: Flag.Literals("timing", ["synchronous", "asynchronous", "both"]).pipe(
