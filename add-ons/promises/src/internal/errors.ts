@@ -36,6 +36,8 @@ export const toError = (cause: Cause.Cause<unknown>, signal?: AbortSignal): unkn
   if (error instanceof GossipError) return error
   // A lease wraps the exception of the application's job in an `UnknownError`. Return that exception unchanged.
   if (Cause.isUnknownError(error)) return error.cause
+  // A finalizer cannot fail, so the node reports this loss as a defect.
+  if (Predicate.isTagged(error, "NotJoined")) return new GossipError("NotJoined", messageOf(error))
   if (!Cause.hasFails(cause)) return new GossipError("Defect", Cause.pretty(cause))
   return new GossipError(codeOf(error), messageOf(error))
 }

@@ -46,6 +46,12 @@ export interface BuiltInMachine<In = AnyMessage> extends Machine<In> {
   /** Called when the wall clock has jumped by a minute or more, for example because the system time was changed. */
   readonly onClockSet?: () => void
 
+  /**
+   * Called when the process exits without a stop. Sends all that waits for a timer, because none will fire. It can run
+   * in the middle of a step, and must not call the application. Of its deferred actions, only `sendInStep` takes effect.
+   */
+  readonly onExit?: () => void
+
   /** Called before each step of this state machine. */
   readonly onStepStart?: () => void
 

@@ -17,6 +17,7 @@ it("queues at most 1 MiB of bulk frames for a peer, and still accepts control fr
       isTransportClosed: () => false,
       isHeardSince: constTrue,
       disconnect: constVoid,
+      flush: () => "Sent",
       close: constVoid,
       accept: () => Effect.void
     },
