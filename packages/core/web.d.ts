@@ -14,6 +14,9 @@ interface TextDecoder {
 }
 declare var TextDecoder: { new(label?: string, options?: { fatal?: boolean; ignoreBOM?: boolean }): TextDecoder }
 
+declare function atob(base64: string): string
+declare function btoa(binary: string): string
+
 /** The signatures of Effect use this name (`Effect.tryPromise` and others). */
 interface AbortSignal {
   readonly aborted: boolean

@@ -1,4 +1,4 @@
-/** Tests of `keys`, `getEntry`, `deleteAll` and `onCaughtUp`. */
+/** Tests of `keys`, `getEntry`, `setAll`, `deleteAll` and `onCaughtUp`. */
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Array, Context, Duration, Effect, Exit, Latch, Layer, Option, Schema, Scope } from "effect"
@@ -98,6 +98,30 @@ describe("a closed map", () => {
         assert.strictEqual(yield* reasonTagOf(map.getEntry("a")), "CollectionClosed")
         assert.strictEqual(yield* reasonTagOf(map.entriesWithPrefix("a")), "CollectionClosed")
       })
+  )
+})
+
+describe("setAll", () => {
+  it.simulation(
+    "lets other fibers run during a large batch, and shows them no part of it",
+    alone,
+    (sim) =>
+      numbers(
+        sim,
+        "n0",
+        Effect.fn(function*(map) {
+          const entries = Array.makeBy(10_000, (index) => [index, index] as const)
+          const writing = yield* Effect.forkChild(map.setAll(entries), { startImmediately: true })
+          const sizes: Array<number> = []
+          while (writing.pollUnsafe() === undefined) {
+            sizes.push(yield* map.size)
+            yield* Effect.yieldNow
+          }
+          assert.isAtLeast(sizes.filter((size) => size === 0).length, 3)
+          assert.includeMembers([0, entries.length], sizes)
+          assert.strictEqual(yield* map.size, entries.length)
+        })
+      )
   )
 })
 

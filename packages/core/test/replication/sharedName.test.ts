@@ -70,7 +70,7 @@ describe("a map that has stored the write of a CRDT", () => {
         "n0",
         Replication.use(({ manager }) => Scope.provide(manager.open(name, options), scope))
       )
-      yield* damaged.write([{ key: new Uint8Array(), value: Uint8Array.of(1, 0) }])
+      yield* damaged.write([{ key: new Uint8Array(), encodedKey: "", value: Uint8Array.of(1, 0) }])
       yield* sim.join("n1")
       const bans = Context.get(yield* sim.on("n1", Layer.buildWithScope(Bans.layer, scope)), Bans)
       assert.strictEqual((yield* sim.on("n1", Effect.flip(bans.keys))).reason._tag, "UnreadableEntry")

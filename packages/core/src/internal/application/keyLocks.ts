@@ -13,10 +13,8 @@ export class KeyLocks {
   /** Runs an effect while holding the lock for a key. */
   readonly hold = (key: string) => <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
     Effect.uninterruptibleMask((restore) => {
-      const guarded = Effect.onExit(restore(effect), () => this.#release(key))
-      if (this.#held.has(key)) return Effect.andThen(this.#acquire(key, restore), guarded)
-      this.#held.set(key, [])
-      return guarded
+      const guarded = Effect.onExit(restore(effect), () => Effect.sync(() => this.#release(key)))
+      return this.#tryAcquire(key) ? guarded : Effect.andThen(this.#acquire(key, restore), guarded)
     })
 
   /** Runs an effect while holding the locks for several keys. */
@@ -27,18 +25,28 @@ export class KeyLocks {
       Effect.suspend(() => {
         let held = 0
         const acquire = Effect.whileLoop({
-          while: () => held < sorted.length,
+          while: () => {
+            while (held < sorted.length && this.#tryAcquire(sorted[held]!)) held++
+            return held < sorted.length
+          },
           body: () => this.#acquire(sorted[held]!, restore),
           step: () => {
             held++
           }
         })
-        const release = Effect.suspend(() =>
-          Effect.forEach(sorted.slice(0, held), (key) => this.#release(key), { discard: true })
-        )
+        const release = Effect.sync(() => {
+          for (const key of sorted.slice(0, held)) this.#release(key)
+        })
         return Effect.ensuring(Effect.andThen(acquire, restore(effect)), release)
       })
     )
+  }
+
+  /** Takes the lock on a key, and returns true, unless the key is locked. */
+  #tryAcquire(key: string): boolean {
+    if (this.#held.has(key)) return false
+    this.#held.set(key, [])
+    return true
   }
 
   /**
@@ -47,11 +55,8 @@ export class KeyLocks {
    */
   #acquire(key: string, restore: Restore): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const waiting = this.#held.get(key)
-      if (waiting === undefined) {
-        this.#held.set(key, [])
-        return Effect.void
-      }
+      if (this.#tryAcquire(key)) return Effect.void
+      const waiting = this.#held.get(key)!
       const awaitLock = Effect.callback<void>((resume) => {
         const next = () => resume(Effect.void)
         waiting.push(next)
@@ -66,12 +71,9 @@ export class KeyLocks {
     })
   }
 
-  #release(key: string): Effect.Effect<void> {
-    return Effect.sync(() => {
-      const waiting = this.#held.get(key)!
-      const next = waiting.shift()
-      if (next === undefined) this.#held.delete(key)
-      else next()
-    })
+  #release(key: string): void {
+    const next = this.#held.get(key)!.shift()
+    if (next === undefined) this.#held.delete(key)
+    else next()
   }
 }

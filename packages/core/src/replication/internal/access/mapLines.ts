@@ -8,6 +8,7 @@ import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
 import { binaryKeys } from "../../../internal/encoding/keyCodec.ts"
 import { monotonicMillis } from "../../../internal/time/monotonicTime.ts"
+import { toLookupKey } from "../collection/lookupKey.ts"
 import { findProblemOf, InnerFormat } from "../map/innerFormat.ts"
 import type { makeReader, MapParts } from "../map/reader.ts"
 import { refuse, type Refused } from "./access.ts"
@@ -47,7 +48,7 @@ export const makeMapLines = Effect.fnUntraced(function*<K, V>({ id, keys, reader
 
   /** A key that the schema rejects can still exist, because another release has written it. */
   const checkKey = (bytes: Uint8Array): Bytes =>
-    reader.findStored(bytes) ? Result.succeed(bytes) : normalize(exactKeys, bytes)
+    reader.findStored(toLookupKey(bytes)) ? Result.succeed(bytes) : normalize(exactKeys, bytes)
 
   const parseKey = (text: string): Effect.Effect<Uint8Array, Refused> =>
     Effect.flatMap(

@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { toBinaryString } from "../../../internal/encoding/bytes.ts"
 import { binary } from "../../../internal/encoding/valueCodec.ts"
+import { toLookupKey } from "../collection/lookupKey.ts"
 import { expectationOf, finite } from "../map/writer.ts"
 import type { Write } from "../model.ts"
 import { type Handled, orRefuse, refuse, type Refused, type Send } from "./access.ts"
@@ -66,13 +67,17 @@ export const makeMapWrites = Effect.fnUntraced(function*<K, V>(
   const clock = yield* Clock.Clock
 
   /** Like a write of the application, a request replaces an entry that it cannot read only if it is told to. */
-  const planWrite = Effect.fnUntraced(function*(write: Write, permissions: Permissions): Effect.fn.Return<Plan> {
+  const planWrite = Effect.fnUntraced(function*(
+    write: Omit<Write, "encodedKey">,
+    permissions: Permissions
+  ): Effect.fn.Return<Plan> {
     const { isReadable = true, key, value } = write
     if (key.length > settings.maxKeySize) return bad(`the key has more than maxKeySize, ${settings.maxKeySize} bytes`)
     if (value !== undefined && value.length > settings.maxValueSize) {
       return bad(`the value has more than maxValueSize, ${settings.maxValueSize} bytes`)
     }
-    const stored = reader.findStored(key)
+    const encodedKey = toLookupKey(key)
+    const stored = reader.findStored(encodedKey)
     const expects = expectationOf(stored)
     const former = stored?.value
     if (former === undefined && value === undefined) return { _tag: "Skip" }
@@ -86,13 +91,13 @@ export const makeMapWrites = Effect.fnUntraced(function*<K, V>(
     const counter = former === undefined ? "added" : "overwritten"
     const outcome = {
       counter: value === undefined ? "deleted" : counter,
-      key: toBinaryString(key),
+      key: encodedKey,
       size: key.length + (value?.length ?? 0),
       formerSize: former === undefined ? 0 : key.length + former.length,
       isReadable,
       replacesReadable
     } as const
-    return { _tag: "Write", write: { key, value, timeToLive: write.timeToLive, expects }, outcome }
+    return { _tag: "Write", write: { key, encodedKey, value, timeToLive: write.timeToLive, expects }, outcome }
   })
 
   /** Makes the planned writes in one commit, or none of them. It plans again if one of the keys has changed meanwhile. */
@@ -213,8 +218,9 @@ export const makeMapWrites = Effect.fnUntraced(function*<K, V>(
     const timeToLive = timeToLiveOf(line)
     if (Result.isFailure(timeToLive)) return bad(timeToLive.failure)
     if (timeToLive.success <= 0) return { _tag: "Expired" }
-    if (request.ifAbsent && reader.findStored(key.success) !== undefined) {
-      return { _tag: "Keep", outcome: { ...unchanged, counter: "kept", key: toBinaryString(key.success) } }
+    const existing = request.ifAbsent ? reader.findStored(toLookupKey(key.success)) : undefined
+    if (existing !== undefined) {
+      return { _tag: "Keep", outcome: { ...unchanged, counter: "kept", key: existing.encodedKey } }
     }
     const isReadable = problem === undefined && Result.isSuccess(keys.decode(key.success))
     const write = { key: key.success, value: value.success, timeToLive: finite(timeToLive.success), isReadable }

@@ -6,7 +6,7 @@ export const largestKeySize = 64 * 1024
 
 /**
  * Returns the binary string under which a collection indexes a key. A key above {@link largestKeySize} is cut one byte after
- * that size. It still matches no entry, and the several lookups before its refusal do not each convert all of it.
+ * that size. It still matches no entry, and a huge key is refused without a conversion of all of it.
  */
 export const toLookupKey = (key: Uint8Array): string =>
   toBinaryString(key.length > largestKeySize ? key.subarray(0, largestKeySize + 1) : key)

@@ -19,6 +19,7 @@ import { describe } from "../../../internal/errors/describeCause.ts"
 import { fail, InvalidKey } from "../../errors.ts"
 import type { SyncGate } from "../../firstSync/syncGate.ts"
 import { type StoredEntry, versionOf } from "../collection/entries.ts"
+import { toLookupKey } from "../collection/lookupKey.ts"
 import { InnerFormat } from "./innerFormat.ts"
 import type { Inner, ValueReads } from "./model.ts"
 import type { ReadCache, Table } from "./readCache.ts"
@@ -72,7 +73,7 @@ const makeReads = Effect.fnUntraced(function*<K, V, Cached, A>(
     const row = isName ? findRow(key) : undefined
     if (row !== undefined) return accept(row.entry, second(copy(row.value as Cached)))
     return Effect.flatMapEager(encodeKey(key), (bytes) => {
-      const entry = findStored(bytes)
+      const entry = findStored(toLookupKey(bytes))
       if (entry === undefined) return Effect.succeedNone
       return accept(entry, isName ? decodeAndKeep(key, entry) : decode(entry))
     })
@@ -80,7 +81,7 @@ const makeReads = Effect.fnUntraced(function*<K, V, Cached, A>(
 
   const getEntry = (key: K) =>
     Effect.flatMapEager(encodeKey(key), (bytes) => {
-      const entry = findStored(bytes)
+      const entry = findStored(toLookupKey(bytes))
       if (entry === undefined) return Effect.succeedNone
       const version = versionOf(entry, entry.replica!)
       // An entry outlives its time until the timer of its expiry fires.
