@@ -34,6 +34,21 @@ describe("pnpm add-ons bench", () => {
     assert.strictEqual(status, holds ? 0 : 1, stderr)
   }, 300_000)
 
+  it.runIf(hasRedis)("operations compares the CPU time of a write, and equal calls for a batch and a lock", () => {
+    const only = "setAll,concurrent sets,lock with fsync at Redis"
+    const { status, stderr, stdout } = bench("operations", "--only", only, "--rounds", "1", "--millis", "1", "--json")
+    assert.isNotEmpty(stdout, stderr)
+    const { checks, holds, rows } = JSON.parse(stdout.trim().split("\n").at(-1)!)
+    const [, batch, , concurrent, lock] = rows
+    assert.hasAllKeys(batch.cpu, ["effect", "redis"])
+    assert.hasAllKeys(concurrent.cpu, ["promises", "redis"])
+    assert.hasAllKeys(lock.cpu, ["effect", "promises", "redis"])
+    assert.lengthOf(checks, 1)
+    assert.closeTo(checks[0].value, batch.cpu.effect / batch.cpu.redis, 0.01)
+    assert.strictEqual(holds, checks[0].value <= 7)
+    assert.strictEqual(status, holds ? 0 : 1, stderr)
+  }, 300_000)
+
   // The benchmark holds the targets. This test is too short for them, so it checks only that nothing is missing.
   it.runIf(hasRedis)("promises prints its three rows on the last line, and loses no broadcast or answer", () => {
     const args = ["--rounds", "1", "--millis", "100", "--kills", "1", "--idle-seconds", "0", "--json"]

@@ -33,10 +33,13 @@ export const sizes = {
   has: "value",
   set: "value",
   "set with a time to live": "value",
+  "set of a text of 10 kB": "nothing",
   update: "value",
   "set and delete": "value",
   setAll: "batch",
   "setAll and deleteAll": "batch",
+  "concurrent sets": "batch",
+  "concurrent sets and deleteAll": "batch",
   size: "entries",
   keys: "entries",
   entries: "entries",
@@ -56,6 +59,7 @@ export const sizes = {
   "call a member": "value",
   "rate limit": "entries",
   lock: "nothing",
+  "lock with fsync at Redis": "nothing",
   "get of a persisted value": "value",
   "set of a persisted value": "value",
   "clear of an empty store": "stored",
@@ -99,6 +103,7 @@ export const makeRoute = (upstreams: number): Route => ({
 export const routeAt = (scale: Scale): Route => makeRoute(scale === 1 ? 3 : 45)
 export const smallRoute: Route = routeAt(1)
 export const largeRoute: Route = makeRoute(200)
+export const longText: string = "lorem ipsum ".repeat(850)
 
 /** Ten keys share a prefix. */
 export const keyAt = (index: number): string => `${prefixAt(Math.floor(index / 10))}${index % 10}`

@@ -14,7 +14,8 @@ class Routes extends ReplicatedMap.Service<Routes>()("Routes", { key: Schema.Str
 
 /** The cache holds about a tenth of these. */
 const entries = 200_000
-const rounds = 9
+/** The ratio of one round varies by more than the margin of the target, so the median needs many rounds. */
+const rounds = 61
 const readsPerTurn = 5000
 
 /** Returns the time of a random read, as a multiple of the time of a first read. */

@@ -24,6 +24,7 @@ const Tally = Crdt.ORMap({ key: Schema.String, value: Crdt.PNCounter })
 
 class Values extends ReplicatedMap.Service<Values>()("Values", { key: Schema.String, value: Route }) {}
 class Entries extends ReplicatedMap.Service<Entries>()("Entries", { key: Schema.String, value: Route }) {}
+class Texts extends ReplicatedMap.Service<Texts>()("Texts", { key: Schema.String, value: Schema.String }) {}
 class Classes extends ReplicatedMap.Service<Classes>()("Classes", { key: Schema.String, value: RouteClass }) {}
 class ByStruct extends ReplicatedMap.Service<ByStruct>()("ByStruct", {
   key: Schema.Struct({ region: Schema.String, id: Schema.String }),
@@ -42,6 +43,7 @@ class Calls extends RpcGroup.make(Rpc.make("Echo", { payload: Route, success: Ro
 const App = Layer.mergeAll(
   Values.layer,
   Entries.layer,
+  Texts.layer,
   Classes.layer,
   ByStruct.layer,
   Counter.layer,
@@ -59,6 +61,7 @@ const maps = Effect.fnUntraced(function*(scale: Scale) {
   const route = Inputs.routeAt(scale)
   const values = yield* Values
   const entries = yield* Entries
+  const texts = yield* Texts
   const classes = yield* Classes
   const byStruct = yield* ByStruct
   const structKey = (index: number) => ({ region: "eu", id: hotKey(index) })
@@ -82,6 +85,7 @@ const maps = Effect.fnUntraced(function*(scale: Scale) {
     has: repeat((index) => values.has(hotKey(index))),
     set: repeat((index) => values.set(hotKey(index), route)),
     "set with a time to live": repeat((index) => values.set(hotKey(index), route, { timeToLive: "1 hour" })),
+    "set of a text of 10 kB": repeat((index) => texts.set(hotKey(index), Inputs.longText)),
     update: repeat((index) => values.update(hotKey(index), raiseLimit)),
     "set and delete": repeat(() => Effect.andThen(values.set("short", route), values.delete("short"))),
     setAll: repeat(() => values.setAll(batch)),
@@ -150,11 +154,13 @@ const services = Effect.fnUntraced(function*(scale: Scale) {
   const emptyStore = yield* backing.make("empty")
   for (let index = 0; index < Inputs.storedAt(scale); index++) yield* store.set(`other-${index}`, { index }, undefined)
   for (const key of hotKeys) yield* store.set(key, route, undefined)
+  const lock = repeat(() => lease.withLease("lock", Effect.void))
   return {
     "rate limit": repeat((index) =>
       limiter.consume({ key: keyAt(index % Inputs.entriesAt(scale)), limit: 1_000_000, window: "1 minute" })
     ),
-    lock: repeat(() => lease.withLease("lock", Effect.void)),
+    lock,
+    "lock with fsync at Redis": lock,
     "get of a persisted value": repeat((index) => store.get(hotKey(index))),
     "set of a persisted value": repeat((index) => store.set(hotKey(index), route, undefined)),
     "clear of an empty store": repeat(() => emptyStore.clear)

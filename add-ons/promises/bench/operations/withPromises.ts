@@ -16,15 +16,16 @@ const logger = { info: () => {}, warn: () => {}, error: console.error }
 
 export const withPromises = Effect.fnUntraced(function*(scale: Scale, cluster: string) {
   const node = yield* Effect.acquireRelease(
-    Effect.promise(() => join({ cluster, maps: ["values", "entries"], logger })),
+    Effect.promise(() => join({ cluster, maps: ["values", "entries", "texts"], logger })),
     (node) => Effect.promise(() => node.close())
   )
   const route = Inputs.routeAt(scale)
   const values = node.map("values")
   const checked = node.map("values", { schema: Route })
   const entries = node.map("entries")
+  const texts = node.map("texts")
   const batchKeys = Array.makeBy(Inputs.batchAt(scale), (index) => `batch-${index}`)
-  const setBatch = () => Promise.all(batchKeys.map((key) => values.set(key, Inputs.smallRoute)))
+  const setEach = () => Promise.all(batchKeys.map((key) => values.set(key, Inputs.smallRoute)))
   yield* repeat((index) => values.set(hotKey(index), route))(hotKeys.length)
   yield* repeat(() => values.set("large", Inputs.largeRoute))(1)
   yield* repeat((index) => entries.set(keyAt(index), Inputs.smallRoute))(Inputs.entriesAt(scale))
@@ -38,6 +39,8 @@ export const withPromises = Effect.fnUntraced(function*(scale: Scale, cluster: s
       onMessage = resolve
     })
 
+  const lock = repeat(() => node.lock("lock", () => {}))
+
   return {
     get: repeat((index) => values.get(hotKey(index))),
     "get of 10 kB with 200 objects": repeat(() => values.get("large")),
@@ -46,9 +49,10 @@ export const withPromises = Effect.fnUntraced(function*(scale: Scale, cluster: s
     has: repeat((index) => values.has(hotKey(index))),
     set: repeat((index) => values.set(hotKey(index), route)),
     "set with a time to live": repeat((index) => values.set(hotKey(index), route, { timeToLive: 3_600_000 })),
+    "set of a text of 10 kB": repeat((index) => texts.set(hotKey(index), Inputs.longText)),
     "set and delete": repeat(() => values.set("short", route).then(() => values.delete("short"))),
-    setAll: repeat(setBatch),
-    "setAll and deleteAll": repeat(() => setBatch().then(() => values.deleteAll(batchKeys))),
+    "concurrent sets": repeat(setEach),
+    "concurrent sets and deleteAll": repeat(() => setEach().then(() => values.deleteAll(batchKeys))),
     keys: repeat(() => entries.keys()),
     entries: repeat(() => entries.entries()),
     entriesWithPrefix: repeat((index) => entries.entriesWithPrefix(Inputs.prefixAt(index % 100))),
@@ -59,6 +63,7 @@ export const withPromises = Effect.fnUntraced(function*(scale: Scale, cluster: s
     "rate limit": repeat((index) =>
       node.limit(keyAt(index % Inputs.entriesAt(scale)), { limit: 1_000_000, window: 60_000 })
     ),
-    lock: repeat(() => node.lock("lock", () => {}))
+    lock,
+    "lock with fsync at Redis": lock
   } satisfies Operations
 })

@@ -1,6 +1,7 @@
 /** The operations with node-redis and JSON. Each read uses the client-side cache if that cache supports its command. */
 import { Array, Effect, Record } from "effect"
 import { createClient } from "redis"
+import { cpuMicrosOf } from "../../../../tests/support/servers/redis.ts"
 import * as Inputs from "./inputs.ts"
 import { hotKey, hotKeys, keyAt, type Operations, repeatPromise as repeat, type Scale } from "./inputs.ts"
 
@@ -10,8 +11,19 @@ const connect = (url: string) =>
     (client) => Effect.sync(() => client.destroy())
   )
 
-export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) {
+/**
+ * Returns a clock for the CPU time of a server, in microseconds. It keeps a connection, because the start of `redis-cli`
+ * would disturb the next turn.
+ */
+export const serverCpuClock = Effect.fnUntraced(function*(url: string) {
   const redis = yield* connect(url)
+  return Effect.map(Effect.promise(() => redis.info("cpu")), cpuMicrosOf)
+})
+
+/** @param durableUrl a server that flushes each write to the disk before it answers, as our lock does */
+export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string, durableUrl: string) {
+  const redis = yield* connect(url)
+  const durable = yield* connect(durableUrl)
   const subscriber = yield* connect(url)
   const route = Inputs.routeAt(scale)
   const keys = Array.makeBy(Inputs.entriesAt(scale), keyAt)
@@ -19,6 +31,9 @@ export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) 
   const get = async (key: string): Promise<Inputs.Route> => JSON.parse((await redis.get(key))!)
   const set = (key: string, value: unknown = route) => redis.set(key, JSON.stringify(value))
   const setBatch = () => redis.mSet(batchKeys.map((key): [string, string] => [key, JSON.stringify(Inputs.smallRoute)]))
+  const setEach = () => Promise.all(batchKeys.map((key) => set(key, Inputs.smallRoute)))
+  const lockAt = (server: typeof redis) =>
+    repeat(() => server.set("lock", "holder", { condition: "NX" }).then(() => server.del("lock")))
   const readHash = async (name: string) => Record.map(await redis.hGetAll(name), (text): unknown => JSON.parse(text))
   const hashOf = (value: unknown) => Record.fromEntries(keys.map((key) => [key, JSON.stringify(value)]))
   let onMessage = (_: unknown): void => {}
@@ -51,10 +66,13 @@ export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) 
     has: repeat((index) => redis.exists(hotKey(index))),
     set: repeat((index) => set(hotKey(index))),
     "set with a time to live": repeat((index) => redis.setEx(hotKey(index), 3600, JSON.stringify(route))),
+    "set of a text of 10 kB": repeat((index) => set(`text-${hotKey(index)}`, Inputs.longText)),
     update: repeat(async (index) => set(hotKey(index), await get(hotKey(index)))),
     "set and delete": repeat(() => set("short").then(() => redis.del("short"))),
     setAll: repeat(setBatch),
     "setAll and deleteAll": repeat(() => setBatch().then(() => redis.del(batchKeys))),
+    "concurrent sets": repeat(setEach),
+    "concurrent sets and deleteAll": repeat(() => setEach().then(() => redis.del(batchKeys))),
     size: repeat(() => redis.hLen("entries")),
     keys: repeat(() => redis.hKeys("entries")),
     entries: repeat(() => readHash("entries")),
@@ -76,7 +94,8 @@ export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string) 
       await subscriber.unsubscribe(hotKey(index))
     }),
     "rate limit": repeat((index) => redis.incr(`limit:${keys[index % keys.length]}`)),
-    lock: repeat(() => redis.set("lock", "holder", { condition: "NX" }).then(() => redis.del("lock"))),
+    lock: lockAt(redis),
+    "lock with fsync at Redis": lockAt(durable),
     "get of a persisted value": repeat((index) => get(hotKey(index))),
     "set of a persisted value": repeat((index) => set(hotKey(index)))
   } satisfies Operations
