@@ -137,7 +137,8 @@ export const operationsCommand = Command.make(
       const { url } = yield* startRedis
       const directory = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
       const durable = yield* startRedisWith(["--dir", directory, "--appendonly", "yes", "--appendfsync", "always"])
-      const redisCpu = Effect.zipWith(yield* serverCpuClock(url), yield* serverCpuClock(durable.url), Numbers.sum)
+      const clocks = yield* Effect.forEach([url, durable.url], serverCpuClock)
+      const redisCpu = Effect.map(Effect.forEach(clocks, ({ read }) => read), Numbers.sumAll)
       const names = Record.keys(sizes).filter((name) => only.includes(name))
       const command = only.includes("command") ? yield* installCommand(yield* Builds.ofWorkingTree) : undefined
       const hasPeers = (name: Name): boolean => name in sizesWithPeers

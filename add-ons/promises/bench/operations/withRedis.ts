@@ -15,10 +15,8 @@ const connect = (url: string) =>
  * Returns a clock for the CPU time of a server, in microseconds. It keeps a connection, because the start of `redis-cli`
  * would disturb the next turn.
  */
-export const serverCpuClock = Effect.fnUntraced(function*(url: string) {
-  const redis = yield* connect(url)
-  return Effect.map(Effect.promise(() => redis.info("cpu")), cpuMicrosOf)
-})
+export const serverCpuClock = (url: string) =>
+  Effect.map(connect(url), (redis) => ({ read: Effect.promise(async () => cpuMicrosOf(await redis.info("cpu"))) }))
 
 /** @param durableUrl a server that flushes each write to the disk before it answers, as our lock does */
 export const withRedis = Effect.fnUntraced(function*(scale: Scale, url: string, durableUrl: string) {
