@@ -32,7 +32,7 @@ class Deadlines extends Protocol.Service<Deadlines>()("Deadlines", {
   })
 }) {}
 
-const Server = MemberRpc.layerServer(Calls).pipe(
+const Server = Layer.merge(MemberRpc.layerServer(Calls), MemberRpc.layerPool("workers", Calls)).pipe(
   Layer.provide(Calls.toLayer({ Answer: () => Effect.void, Hang: () => Effect.never }))
 )
 
@@ -88,6 +88,7 @@ it("neither memory nor traffic grows under a steady load", () =>
       yield* sim.on("n1", Chat.use((chat) => chat.listen(() => Effect.void)))
       yield* sim.on("n1", Sessions.use((sessions) => sessions.listen(() => Effect.void)))
       const client = yield* sim.on("n0", MemberRpc.client(Calls))
+      const pool = yield* sim.on("n0", MemberRpc.pool("workers", Calls))
 
       const connection = yield* Effect.scope
 
@@ -103,6 +104,10 @@ it("neither memory nor traffic grows under a steady load", () =>
         yield* Deadlines.use((deadlines) => deadlines.setAndCancel())
         yield* client.to("n1").Answer()
         yield* Effect.timeoutOption(client.to("n1").Hang(), "100 millis")
+        yield* pool.toAny().Answer()
+        yield* pool.toOwner(`key ${round}`).Answer()
+        // This call waits for a member.
+        yield* Effect.timeoutOption(pool.toAny(() => false).Answer(), "150 millis")
       }, Effect.scoped)
 
       const sentBytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().connectionBytesSent

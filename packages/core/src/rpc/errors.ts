@@ -10,7 +10,7 @@ import { printableError } from "../internal/errors/printableError.ts"
 
 /**
  * The member has not executed the call, because the node could not open a connection to it, or because its server is
- * stopping. An `RpcClientError` with a `SocketOpenError` has this error as its `cause`.
+ * stopping or not ready yet. An `RpcClientError` with a `SocketOpenError` has this error as its `cause`.
  *
  * @category errors
  * @since 0.1.0

@@ -1,15 +1,14 @@
-/** Lets a call to all members wait until the node knows who they are. */
+/** Lets a call to all members, or to a pool, wait until the node knows who they are. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import { areAllApplicationsStopping } from "../../internal/application/applicationBuild.ts"
-import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
-import type { LocalNode } from "../../node/LocalNode.ts"
-import type { Readiness } from "../../node/Readiness.ts"
+import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
+import { Readiness } from "../../node/Readiness.ts"
 
-/** Waits until the node has joined or goes on alone. The result is a failure with the cause if the node cannot join. */
-export const awaitJoin: (
+const awaitJoin: (
   lifecycle: Lifecycle["Service"],
   node: LocalNode["Service"],
   readiness: Option.Option<Readiness["Service"]>
@@ -26,3 +25,15 @@ export const awaitJoin: (
   yield* Effect.yieldNow
   return result
 }, Effect.scoped)
+
+/**
+ * Makes a function that waits until the node has joined or goes on alone. Its result is a failure with the cause if the node
+ * cannot join.
+ */
+export const makeAwaitJoin = Effect.fnUntraced(function*() {
+  const node = yield* LocalNode
+  const lifecycle = Option.getOrUndefined(yield* Effect.serviceOption(Lifecycle))
+  const readiness = yield* Effect.serviceOption(Readiness)
+  return (): Effect.Effect<Result.Result<void, string>> =>
+    lifecycle?.isJoining() === true ? awaitJoin(lifecycle, node, readiness) : Effect.succeed(Result.void)
+})
