@@ -8,13 +8,23 @@ import { int, json, oneOrAll } from "../../../../lab/src/shared/flags.ts"
 import { format } from "../../../../lab/src/shared/statistics.ts"
 import { table } from "../../../../lab/src/shared/table.ts"
 import { startRedis, startRedisWith } from "../../../../tests/support/servers/redis.ts"
-import { describeSize, type Name, type Operations, type Scale, scales, sizes, sizesWithPeers } from "./inputs.ts"
+import {
+  describeSize,
+  type Name,
+  type Operations,
+  type Scale,
+  scales,
+  sizes,
+  sizesWithPeers,
+  sizesWithPool
+} from "./inputs.ts"
 import { measureMisses } from "./misses.ts"
 import { type Interface, interfaces, isComparedWithRedis, type Row, targets } from "./targets.ts"
 import { compare, type Turns, type Variant } from "./timing.ts"
 import { withCommand } from "./withCommand.ts"
 import { withEffect } from "./withEffect.ts"
 import { withPeers } from "./withPeers.ts"
+import { withPool } from "./withPool.ts"
 import { withPromises } from "./withPromises.ts"
 import { serverCpuClock, withRedis } from "./withRedis.ts"
 
@@ -142,12 +152,16 @@ export const operationsCommand = Command.make(
       const names = Record.keys(sizes).filter((name) => only.includes(name))
       const command = only.includes("command") ? yield* installCommand(yield* Builds.ofWorkingTree) : undefined
       const hasPeers = (name: Name): boolean => name in sizesWithPeers
+      const hasPool = (name: Name): boolean => name in sizesWithPool
       const prepareAlone = (scale: Scale) => prepare(scale, { url, durableUrl: durable.url }, command)
       const prepareWithPeers = (scale: Scale) =>
         Effect.map(withPeers(scale, `operations-${scale}`), (effect) => ({ effect }))
+      const prepareWithPool = (scale: Scale) =>
+        scale === 1 ? Effect.map(withPool("operations-pool"), (effect) => ({ effect })) : Effect.succeed<Setup>({})
       const rows = [
-        ...yield* measureRows(names.filter((name) => !hasPeers(name)), prepareAlone, redisCpu, turns),
-        ...yield* measureRows(names.filter(hasPeers), prepareWithPeers, redisCpu, turns)
+        ...yield* measureRows(names.filter((name) => !hasPeers(name) && !hasPool(name)), prepareAlone, redisCpu, turns),
+        ...yield* measureRows(names.filter(hasPeers), prepareWithPeers, redisCpu, turns),
+        ...yield* measureRows(names.filter(hasPool), prepareWithPool, redisCpu, turns)
       ]
       const misses = only.includes("misses") ? yield* measureMisses("misses") : undefined
       const checks = checksOf(rows, misses)

@@ -23,6 +23,9 @@ export const sizesWithPeers = {
   "tasks of many entities": "batch"
 } as const
 
+/** The operations of `withPool.ts`. They run last, for the same reason. */
+export const sizesWithPool = { "choice among 12 members of a pool": "nothing" } as const
+
 /** For each operation, the input that grows with the scale. The scale 10 multiplies its size by ten, and by more for a CRDT. */
 export const sizes = {
   get: "value",
@@ -63,7 +66,8 @@ export const sizes = {
   "get of a persisted value": "value",
   "set of a persisted value": "value",
   "clear of an empty store": "stored",
-  ...sizesWithPeers
+  ...sizesWithPeers,
+  ...sizesWithPool
 } as const
 
 export type Name = keyof typeof sizes

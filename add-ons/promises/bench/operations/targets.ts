@@ -1,4 +1,4 @@
-/** The targets of `pnpm add-ons bench operations`. Each one is a ratio of two figures of the same run. */
+/** The targets of `pnpm add-ons bench operations`. Each one but `duration` is a ratio of two figures of the same run. */
 import { Record } from "effect"
 import type { Check } from "../../../../lab/src/shared/checks.ts"
 import { describeSize, type Name, type Scale, sizesWithPeers } from "./inputs.ts"
@@ -59,6 +59,11 @@ const growth = (name: Name, work = 1): Target => ({
   })
 })
 
+const duration = (name: Name, atMost: number): Target => ({
+  name,
+  check: (rows) => ({ title: name, value: rowOf(rows, name, 1)?.effect ?? NaN, unit: "µs", atMost })
+})
+
 const againstRedis: ReadonlyArray<Target> = [
   speed("get", 1, "effect", 2),
   speed("get of 10 kB with 200 objects", 1, "effect", 2),
@@ -78,6 +83,7 @@ export const isComparedWithRedis = (name: Name): boolean => againstRedis.some((t
 
 export const targets: ReadonlyArray<Target> = [
   ...againstRedis,
+  duration("choice among 12 members of a pool", 5),
   growth("has"),
   growth("add to a set and remove"),
   growth("add to a counter in a map"),
