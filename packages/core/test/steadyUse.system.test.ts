@@ -32,9 +32,10 @@ class Deadlines extends Protocol.Service<Deadlines>()("Deadlines", {
   })
 }) {}
 
-const Server = Layer.merge(MemberRpc.layerServer(Calls), MemberRpc.layerPool("workers", Calls)).pipe(
-  Layer.provide(Calls.toLayer({ Answer: () => Effect.void, Hang: () => Effect.never }))
-)
+const Handlers = Calls.toLayer({ Answer: () => Effect.void, Hang: () => Effect.never })
+const Server = Layer.provide(MemberRpc.layerServer(Calls), Handlers)
+const Worker = Layer.provide(MemberRpc.layerPool("workers", Calls), Handlers)
+const App = Layer.mergeAll(Sessions.layer, Tags.layer, Players.layer, Chat.layer, Load.layer, Deadlines.layer, Server)
 
 const useMap = Effect.fnUntraced(function*(round: number) {
   const sessions = yield* Sessions
@@ -81,7 +82,8 @@ it("neither memory nor traffic grows under a steady load", () =>
   Simulation.runSync({
     nodes: 2,
     gossip: { broadcast: { retention: "2 seconds" }, replication: { maxOfflineTime: "2 seconds" } },
-    layer: Layer.mergeAll(Sessions.layer, Tags.layer, Players.layer, Chat.layer, Load.layer, Deadlines.layer, Server)
+    // Each map that n0 opens makes it unready for a moment. In the pool, that would add membership events to each round.
+    layer: ({ name }) => name === "n1" ? Layer.merge(App, Worker) : App
   }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
