@@ -194,7 +194,9 @@ class Relays extends RpcGroup.make(
   Rpc.make("Wrap", { error: CallFailed })
 ) {}
 
-class Runs extends Context.Service<Runs, Array<string>>()("@effect-gossip/core/test/rpc/pool.basics.system.test/Runs") {}
+class Runs
+  extends Context.Service<Runs, Array<string>>()("@effect-gossip/core/test/rpc/pool.basics.system.test/Runs")
+{}
 
 /** Each handler fails with the `SocketOpenError` of its own call. */
 const RelayHandlers = Relays.toLayer(Effect.gen(function*() {
