@@ -28,14 +28,17 @@ it.live("process.exit loses no awaited write and no awaited message", () =>
     yield* server.wrote(/has 10 and 10\./)
   }).pipe(Effect.provide(NodeServices.layer)))
 
-it.live.each(["close", "dispose"])("%s fails a script whose node has never joined", (end) =>
-  Effect.gen(function*() {
-    const script = yield* start(program, [end], { ...yield* local, ...wrongSeed })
-    assert.strictEqual(yield* script.ended, 1)
-    assert.match(yield* script.stderr, /has never joined its cluster.*code: 'NotJoined'/s)
-  }).pipe(Effect.provide(NodeServices.layer)))
+it.live.each(["close", "dispose", "close beside process.once"])(
+  "%s fails a script whose node has never joined",
+  (end) =>
+    Effect.gen(function*() {
+      const script = yield* start(program, [end], { ...yield* local, ...wrongSeed })
+      assert.strictEqual(yield* script.ended, 1)
+      assert.match(yield* script.stderr, /has never joined its cluster.*code: 'NotJoined'/s)
+    }).pipe(Effect.provide(NodeServices.layer))
+)
 
-it.live.each(["on", "once"])(
+it.live.each(["on", "once", "on for both signals"])(
   "a server that closes in process.%s keeps its exit code before the join",
   (end) =>
     Effect.gen(function*() {

@@ -103,6 +103,14 @@ describe("a process that exits", () => {
     assert.deepStrictEqual([withDisk.code, withDisk.lines], [7, []])
   })
 
+  test("names the writes behind a busy TLS connection", function*() {
+    const env = yield* withTls
+    yield* startServer(env)
+    const { code, lines } = yield* runScript("ready stable busy", env)
+    assert.deepStrictEqual([code, lines.length], [7, 1])
+    assert.include(lines[0], "the topic messages")
+  })
+
   test("prints nothing for a large value that a member has fetched", function*() {
     const env = yield* local
     yield* startServer(env)
@@ -147,7 +155,7 @@ describe("a process that exits", () => {
 })
 
 describe("a program whose node has never joined", () => {
-  for (const steps of ["one", "topic runPromise"]) {
+  for (const steps of ["one", "one handle", "topic runPromise"]) {
     test(`fails when it ends by itself: ${steps}`, function*() {
       const { code, output } = yield* runScript(steps, yield* withWrongSeed)
       assert.strictEqual(code, 1, output)
@@ -155,13 +163,17 @@ describe("a program whose node has never joined", () => {
     })
   }
 
+  test("keeps an exit code of its own", function*() {
+    assert.strictEqual((yield* runScript("one exitCode", yield* withWrongSeed)).code, 3)
+  })
+
   test("succeeds if it has written nothing, or only to a disk", function*() {
     const env = yield* withWrongSeed
     assert.strictEqual((yield* runScript("presence", env)).code, 0)
     assert.strictEqual((yield* runScript("one", { ...env, GOSSIP_DIRECTORY: yield* folder })).code, 0)
   })
 
-  for (const [steps, code] of [["one serve", 130], ["one dispose", 0]] as const) {
+  for (const [steps, code] of [["one serve", 130], ["one dispose", 0], ["one dispose on", 0]] as const) {
     test(`keeps its exit code after a signal: ${steps}`, function*() {
       const script = yield* startScript(steps, yield* withWrongSeed)
       yield* script.wrote(/serving/)

@@ -48,11 +48,24 @@ const steps = {
     yield* broadcast.publish("last", Uint8Array.of(1))
     noteCall()
   }),
+  /** Begins a write, which does not end in this turn of the event loop, and publishes a message behind it. */
+  busy: Effect.gen(function*() {
+    const broadcast = yield* Broadcast.Broadcast
+    const node = yield* LocalNode.LocalNode
+    broadcast.publishInStep("raw", Uint8Array.of(1))
+    node.flushAtExit()
+    broadcast.publishInStep("raw", Uint8Array.of(2))
+    process.exit(7)
+  }),
   breakFlush: LocalNode.LocalNode.use((node) =>
     Effect.sync(() => {
       Object.assign(node, { flushAtExit: () => assert.fail("the flush has a defect") })
     })
   ),
+  handle: Effect.sync(() => process.on("SIGINT", () => console.log("interrupted"))),
+  exitCode: Effect.sync(() => {
+    process.exitCode = 3
+  }),
   exit: Effect.sync(() => process.exit(7)),
   throw: Effect.callback<void>(() =>
     queueMicrotask(() => {
@@ -72,7 +85,7 @@ const program = Effect.gen(function*() {
 if (names.includes("runPromise")) await Effect.runPromise(Effect.provide(program, Main))
 else if (names.includes("dispose")) {
   const runtime = ManagedRuntime.make(Main)
-  process.once("SIGTERM", () => runtime.dispose())
+  process[names.includes("on") ? "on" : "once"]("SIGTERM", () => runtime.dispose())
   await runtime.runPromise(program)
   console.log("serving")
 } else NodeRuntime.runMain(Effect.provide(program, Main))
