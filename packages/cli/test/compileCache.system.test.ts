@@ -42,6 +42,20 @@ describe.skipIf(process.platform === "win32")("the compile cache", () => {
     expect(filesIn(cache)).toEqual([])
   })
 
+  it("is not used if the members of a group can replace its folder", () => {
+    const { cache, home, run } = makeHome()
+    Fs.mkdirSync(Path.join(home, ".cache"))
+    Fs.chmodSync(Path.join(home, ".cache"), 0o770)
+    run(["keygen"])
+    expect(Fs.existsSync(cache)).toBe(false)
+  })
+
+  it("is not in the working directory if HOME is empty", () => {
+    const { home, run } = makeHome()
+    run(["keygen"], { HOME: "" })
+    expect(Fs.readdirSync(home)).toEqual([])
+  })
+
   it("changes nothing else if its folder cannot be made", () => {
     const { home, run } = makeHome()
     Fs.writeFileSync(Path.join(home, ".cache"), "")

@@ -8,7 +8,7 @@ import * as Module from "node:module"
 import * as Os from "node:os"
 import * as Path from "node:path"
 
-const writableByAll = 0o002
+const writableByOtherUsers = 0o022
 const accessOfOtherUsers = 0o077
 
 /** Creates a folder unless it exists. Throws if it belongs to another user. Windows has no user ids. */
@@ -24,12 +24,13 @@ const makeOwnFolder = (path: string, forbiddenAccess: number): void => {
  * temporary folder. The home folder can belong to another user too, as under `sudo`.
  */
 const makeCacheFolder = (): string => {
-  // A user without a home folder gets none.
+  // A user without a home folder gets none. An empty `HOME` would mean the working directory.
+  if (!Path.isAbsolute(Os.homedir())) throw new Error("there is no home folder")
   const home = Fs.realpathSync(Os.homedir())
   const folder = Path.join(home, ".cache", "effect-gossip", "compile")
-  makeOwnFolder(home, writableByAll)
-  makeOwnFolder(Path.join(home, ".cache"), writableByAll)
-  makeOwnFolder(Path.dirname(folder), writableByAll)
+  makeOwnFolder(home, writableByOtherUsers)
+  makeOwnFolder(Path.join(home, ".cache"), writableByOtherUsers)
+  makeOwnFolder(Path.dirname(folder), writableByOtherUsers)
   makeOwnFolder(folder, accessOfOtherUsers)
   return folder
 }
