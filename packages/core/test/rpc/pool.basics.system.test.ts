@@ -186,6 +186,34 @@ it.simulation(
     })
 )
 
+const TryHandOver = Layer.effectDiscard(
+  Workers.use((pool) =>
+    Effect.addFinalizer(() => Effect.forEach(keys, (key) => Effect.ignore(pool.toOwner(key).Work({ millis: 0 }))))
+  )
+)
+
+it.simulation("the calls in a finalizer of the last member delay its stop only once", {
+  nodes: 1,
+  layer: Layer.provideMerge(TryHandOver, Worker)
+}, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.advance("3 seconds")
+    const start = sim.now()
+    yield* sim.stop("n0")
+    assert.approximately(sim.now() - start, 5000, 150)
+  }))
+
+it.simulation("a key that is no string is a defect", { nodes: 2, layer }, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.advance("3 seconds")
+    const pool = yield* sim.on("n0", Workers)
+    const key = 42 as unknown as string
+    for (const use of [Effect.asVoid(pool.ownerOf(key)), Effect.asVoid(pool.toOwner(key).Work({ millis: 0 }))]) {
+      const exit = yield* sim.on("n0", Effect.exit(use))
+      assert.match(String(exit), /TypeError: the key of a pool must be a string, but has the type number/)
+    }
+  }))
+
 class CallFailed extends Schema.TaggedError<CallFailed>()("CallFailed", { cause: RpcClientError }) {}
 
 class Relays extends RpcGroup.make(

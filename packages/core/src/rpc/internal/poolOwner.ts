@@ -10,6 +10,8 @@ export const scoreOf = (keyHash: number, name: string): number => mixWords(0, ke
 
 /** Returns `undefined` if there is no member. The result does not depend on the order of the members. */
 export const ownerOf = <M extends { readonly id: string }>(key: string, members: ReadonlyArray<M>): M | undefined => {
+  // `node main.ts` checks no types, and all numbers would have the same owner.
+  if (typeof key !== "string") throw new TypeError(`the key of a pool must be a string, but has the type ${typeof key}`)
   const keyHash = fnv1a(key)
   let owner: M | undefined
   let highest = 0
