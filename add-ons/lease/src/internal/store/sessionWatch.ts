@@ -19,6 +19,8 @@ interface Watched {
    * The time by which the process of this session has certainly lost its leases, unless it renews the session before.
    */
   readonly expiresAt: number
+  /** Since when each renewal of the session has had the flag `isStarving`, or `Infinity` if the last one lacks it. */
+  readonly starvingSince: number
 }
 
 export class SessionWatch {
@@ -47,13 +49,26 @@ export class SessionWatch {
       const known = before.get(key)
       if (known?.version === version) return [key, known]
       const session = decodeSession(entry)
-      if (session?.isStarving === true) this.starvingAt = now
+      const isStarving = session?.isStarving === true
+      if (isStarving) this.starvingAt = now
+      const starvingSince = isStarving ? Math.min(known?.starvingSince ?? now, now) : Infinity
       // If the duration is unknown, assume the longest one. An unreadable record can belong to a running process of
       // another release.
       const duration = known?.duration ?? session?.duration ?? maxDuration
       this.longestLife = Math.max(this.longestLife, Math.round(clockFactor * duration))
-      return [key, { key, version, duration, expiresAt: now + clockFactor * duration }]
+      return [key, { key, version, duration, expiresAt: now + clockFactor * duration, starvingSince }]
     }))
+  }
+
+  /**
+   * Returns the number of sessions that have been starving for longer than this one. If it is not starving, that is the
+   * number of all starving sessions. Returns `undefined` if no session is starving.
+   */
+  countStarvingBefore(key: string | undefined): number | undefined {
+    const starving = [...this.#sessions.values()].filter(({ starvingSince }) => starvingSince < Infinity)
+    if (starving.length === 0) return undefined
+    const since = starving.find((session) => session.key === key)?.starvingSince ?? Infinity
+    return starving.filter(({ starvingSince }) => starvingSince < since).length
   }
 
   expired(now: number): ReadonlyArray<Watched> {

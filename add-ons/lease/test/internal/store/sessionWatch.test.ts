@@ -46,6 +46,19 @@ describe("the session of another process", () => {
     assert.strictEqual(watch.starvingAt, 2000)
   })
 
+  it("gets its place among the starving sessions from the first of its flagged renewals in a row", () => {
+    const watch = new SessionWatch()
+    const places = () => ["a", "b", "c"].map((node) => watch.countStarvingBefore(sessionPrefix + node))
+    watch.observe([session("a", 0), session("b", 0), session("c", 0)], 0)
+    assert.deepStrictEqual(places(), [undefined, undefined, undefined])
+    watch.observe([session("a", 1), session("b", 1, true), session("c", 1)], 1000)
+    watch.observe([session("a", 2, true), session("b", 2, true), session("c", 2)], 2000)
+    assert.deepStrictEqual(places(), [1, 0, 2])
+    watch.observe([session("a", 3, true), session("b", 3), session("c", 3)], 3000)
+    watch.observe([session("a", 4, true), session("b", 4, true), session("c", 4)], 4000)
+    assert.deepStrictEqual(places(), [0, 1, 2])
+  })
+
   it("sets the time of the next check, until it has expired", () => {
     const watch = new SessionWatch()
     watch.observe([session("a", 0)], 0)

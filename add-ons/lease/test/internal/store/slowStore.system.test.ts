@@ -1,4 +1,4 @@
-import { Status, Swim } from "@effect-gossip/core"
+import { ReplicatedMap, Status, Swim } from "@effect-gossip/core"
 import { Readiness } from "@effect-gossip/core/Readiness"
 import { Lease, StoreDiscovery } from "@effect-gossip/lease"
 import { LeaseStore } from "@effect-gossip/lease/LeaseStore"
@@ -8,6 +8,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Schema from "effect/Schema"
 
 /** Each call takes `latency()` milliseconds, and takes effect after half of this time. */
 const slowStore = (latency: () => number) => {
@@ -174,4 +175,36 @@ it("keeps a lease if a store whose calls take 800 ms refuses one renewal", () =>
       assert.isUndefined(job.pollUnsafe())
     })
   }
+})
+
+describe("locks that write to a map", () => {
+  class Orders extends ReplicatedMap.Service<Orders>()("Orders", { key: Schema.String, value: Schema.Int }) {}
+  const layer = Layer.merge(Orders.layer, LeaseTest.layer())
+
+  it.each([[5, 200], [10, 100], [10, 200]])(
+    "do not fail among %d nodes if a call of the store takes %d ms",
+    (nodes, by) => {
+      const orders = new Map<string, number>()
+      const failures: Array<string> = []
+      const work = Effect.fnUntraced(function*(node: string) {
+        for (let order = 1;; order++) {
+          const write = Orders.use((map) => map.set(node, order))
+          yield* Effect.match(Lease.withLease(`order/${node}/${order}`, write), {
+            onSuccess: () => orders.set(node, order),
+            onFailure: ({ message }) => failures.push(message)
+          })
+          yield* Effect.sleep(200)
+        }
+      })
+      Simulation.runSync({ nodes, layer, seed: 1 }, (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("5 seconds")
+          yield* sim.inject(Fault.storeOutage({ mode: "late", by }))
+          for (const node of sim.running()) yield* Effect.forkScoped(sim.on(node, work(node)))
+          yield* sim.advance("60 seconds")
+        }))
+      assert.deepStrictEqual(failures, [])
+      assert.strictEqual(orders.size, nodes)
+    }
+  )
 })
