@@ -236,6 +236,15 @@ describe("a run that returns after its abort", () => {
     await cluster.advance(10_000)
     expect(sent).toBe(1)
   })
+
+  test("is not repeated if it has closed its own node", async () => {
+    const { cluster, times } = await startJob(nightly, ({ signal }, node) => {
+      signal.throwIfAborted()
+      void node.close()
+    })
+    await cluster.advance(60_000)
+    expect(times).toHaveLength(1)
+  })
 })
 
 test("a run that throws at its abort is repeated even with maxAttempts 1, and does not delay the stop", async () => {
