@@ -3,7 +3,7 @@ import { Readiness, ReplicatedMap } from "@effect-gossip/core"
 import type { Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Effect, Layer, Schema, type Scope } from "effect"
+import { Effect, Latch, Layer, Schema, type Scope } from "effect"
 import { recordListenerLogs } from "../support/listenerLogs.ts"
 
 class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.Int, value: Schema.Boolean }) {}
@@ -101,6 +101,35 @@ describe("a listener in the program", () => {
     assert.strictEqual(table.size, 200)
   })
   joins("delays `await`", Effect.void, hasAllEntries)
+
+  /** Starts a listener whose handler awaits readiness. Returns a wait for the end of that first call. */
+  const listenAndAsk = Effect.gen(function*() {
+    const handled = Latch.makeUnsafe()
+    yield* Flags.use((flags) => flags.listen(() => Effect.andThen(ready, handled.open)))
+    return { handled: Effect.timeout(handled.await, "1 second") }
+  })
+  const untilReady = Readiness.Readiness.use(({ isReady }) =>
+    Effect.repeat(Effect.delay(isReady, 10), { until: (value) => value })
+  )
+  joins(
+    "does not wait for itself, nor for another one whose handler awaits readiness",
+    Effect.void,
+    Effect.gen(function*() {
+      yield* untilReady
+      for (const { handled } of yield* Effect.all([listenAndAsk, listenAndAsk])) yield* handled
+    })
+  )
+  joins(
+    "waits in its handler for another listener that still catches up",
+    Effect.void,
+    Effect.gen(function*() {
+      yield* untilReady
+      const table = new Set<number>()
+      yield* listen(1, table)
+      yield* (yield* listenAndAsk).handled
+      assert.strictEqual(table.size, 200)
+    })
+  )
   joins("delays `await` after a migration", migration, hasAllEntries)
   joins("delays `await`, although a layer has awaited readiness", ready, hasAllEntries)
   joins(
