@@ -8,7 +8,14 @@ import type { Scope } from "effect/Scope"
 import { randomUUID } from "node:crypto"
 import { existsSync, promises as Fs } from "node:fs"
 import { dirname } from "node:path"
-import { catchUp, findDead, findDetached, findServingCluster, findSuccessors } from "../data/backupSources.ts"
+import {
+  catchUp,
+  findDead,
+  findDetached,
+  findEntityTypes,
+  findServingCluster,
+  findSuccessors
+} from "../data/backupSources.ts"
 import { backupVersion, type Footer, type Header } from "../data/dataFile.ts"
 import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
@@ -95,6 +102,9 @@ const save = Effect.fnUntraced(function*(
   return yield* save({ ...cluster, localNodes }, Effect.succeed([]), name, ahead, write)
 })
 
+const describeEntities = (types: ReadonlyArray<string>): string =>
+  `This command does not save the durable entities of ${listNames(types, 10)}, so back up their database.`
+
 export const backup = Command.make(
   "backup",
   {
@@ -107,7 +117,11 @@ export const backup = Command.make(
       const cluster = yield* findServingCluster(flags)
       const names = LocalNodes.allNames(cluster)
       const [first] = yield* Effect.forEach(names, (name) => LocalNodes.nodeWith(cluster, name))
-      if (first === undefined) return yield* problem("The members have no map.", "Wait until a node is ready.")
+      const entityTypes = findEntityTypes(cluster.overview)
+      if (first === undefined) {
+        const remedy = entityTypes.length === 0 ? "Wait until a node is ready." : describeEntities(entityTypes)
+        return yield* problem("The members have no map.", remedy)
+      }
 
       const { document } = first
       const createdAt = DateTime.formatIso(yield* DateTime.now)
@@ -135,13 +149,22 @@ export const backup = Command.make(
 
       const dead = findDead(cluster.overview)
       const detached = [...findDetached(cluster.overview, [...new Set(sources)]), ...ahead]
-      const summary = { count, names, deadMembers: [...new Set([...dead, ...detached])] }
+      const summary = { count, names, deadMembers: [...new Set([...dead, ...detached])], entityTypes }
       const kind = detached.length === 0 ? "dead" : "dead, starting, stopping or separated"
-      yield* (file === "-" ? Output.note : Output.print)(summary, ({ count, deadMembers, names }, { paint }) => {
-        const saved = `${paint("green", "✓")} Saved ${entries(count)} of ${listNames(names, 10)}.`
-        const warning = `The backup lacks any data that only these ${kind} members have: ${listNames(deadMembers, 10)}.`
-        return deadMembers.length === 0 ? [saved] : [saved, `${paint("yellow", "!")} ${warning}`]
-      })
+      yield* (file === "-" ? Output.note : Output.print)(
+        summary,
+        ({ count, deadMembers, entityTypes, names }, { paint }) => {
+          const saved = `${paint("green", "✓")} Saved ${entries(count)} of ${listNames(names, 10)}.`
+          const warnings: Array<string> = []
+          if (deadMembers.length > 0) {
+            warnings.push(
+              `The backup lacks any data that only these ${kind} members have: ${listNames(deadMembers, 10)}.`
+            )
+          }
+          if (entityTypes.length > 0) warnings.push(describeEntities(entityTypes))
+          return [saved, ...warnings.map((warning) => `${paint("yellow", "!")} ${warning}`)]
+        }
+      )
     },
     Effect.scoped,
     Output.reportFailure

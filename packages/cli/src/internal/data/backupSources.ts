@@ -42,6 +42,21 @@ const findAnsweringCluster = Effect.fnUntraced(function*(flags: LocalNodes.Flags
   }
 })
 
+/** Returns the reasons that the first starting node of this machine gives, because it may never get ready by itself. */
+const describeUnready = ({ localNodes }: LocalNodes.Cluster): ReadonlyArray<string> => {
+  const starting = localNodes.find(({ document }) => !document.isStopping)
+  return starting?.document.notReady.map(({ reason }) => `${starting.name} is not ready: ${reason}.`) ?? []
+}
+
+/** Each type of durable entities has a section in the status, such as `@effect-gossip/cluster/entities/Cart`. */
+const entityPrefix = "@effect-gossip/cluster/entities/"
+
+/** Returns the types of the cluster's durable entities, which are in a database and not in a backup. */
+export const findEntityTypes = ({ reports }: Overview.Document): ReadonlyArray<string> => {
+  const sections = new Set(reports.flatMap(({ document }) => Object.keys(document.sections)))
+  return [...sections].filter((name) => name.startsWith(entityPrefix)).map((name) => name.slice(entityPrefix.length))
+}
+
 /** Returns the cluster without the nodes that start or stop. Fails unless it can list all maps of the others. */
 export const findServingCluster = Effect.fnUntraced(
   function*(flags: LocalNodes.Flags): Effect.fn.Return<LocalNodes.Cluster, Failure> {
@@ -50,7 +65,10 @@ export const findServingCluster = Effect.fnUntraced(
     if (localNodes.length === 0) {
       const names = listNames(cluster.localNodes.map(({ name }) => name))
       const error = `A backup would lack the maps that are not open during the start or the stop of ${names}.`
-      return yield* problem(error, "Wait until a node of this machine is ready, and repeat the backup.")
+      return yield* problem(
+        [error, ...describeUnready(cluster)].join(" "),
+        "Repeat the backup when a node of this machine is ready."
+      )
     }
     const members = cluster.members.filter(({ document }) => isServing(document))
     const incomplete = LocalNodes.findIncomplete(members)

@@ -40,7 +40,11 @@ describe("backup", { timeout: 240_000 }, () => {
     const { run, start, succeed } = makeMachine(Path.join(import.meta.dirname, "../../fixtures/collections.ts"))
     const refusal = { code: 1, out: "", err: expect.stringContaining("the start or the stop of slow") }
     const slow = await start({ COLLECTIONS: "slow", GOSSIP_NAME: "slow" })
-    expect(await run("backup", "-")).toMatchObject(refusal)
+    const whileStarting = await run("backup", "-")
+    expect(whileStarting).toMatchObject(refusal)
+    expect(whileStarting.err.replaceAll(/\s+/g, " ")).toContain(
+      "slow is not ready: the application still builds its layers"
+    )
     await succeed("map", "set", "Users", `{"id":1}`, "Ada")
     slow.child.stdin.write("\n")
     await slow.until("serving")
@@ -49,7 +53,7 @@ describe("backup", { timeout: 240_000 }, () => {
     expect(await run("backup", "-")).toMatchObject(refusal)
     await start({ COLLECTIONS: "map" })
     expect(parseLines(await succeed("backup", "monday", "--json"))).toEqual([
-      { count: 1, names: ["Users"], deadMembers: ["slow"] }
+      { count: 1, names: ["Users"], deadMembers: ["slow"], entityTypes: [] }
     ])
   })
 
