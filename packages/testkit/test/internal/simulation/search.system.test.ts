@@ -49,6 +49,18 @@ describe("a search", () => {
     assert.strictEqual(result.shrinkRuns, 1)
   })
 
+  it("names shared state if the first run fails when it is repeated, and only then", () => {
+    let highest = 0
+    const neverEarlier = Invariant.always("time never falls", (sim) => {
+      if (sim.now() < highest) return Effect.fail("it fell")
+      highest = sim.now()
+      return Effect.void
+    })
+    const result = Simulation.explore({ ...search, nodes: 2, seeds: 3, invariants: [neverEarlier] })
+    assert.match(Simulation.format(result), /the runs share state.*Invariant\.watching/)
+    assert.notInclude(Simulation.format(found), "share state")
+  })
+
   it("prints the problem, the faults and a replay token", () => {
     assert(found._tag === "Failed")
     const text = Simulation.format(found)
