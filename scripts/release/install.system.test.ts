@@ -113,6 +113,7 @@ describe("the install from git", () => {
       const { output, status } = yield* install(cwd)
       assert.strictEqual(status, 0, output)
       assert.match(output, /run: yarn install\n[^]*npm pkg set type=module/)
+      assert.include(output, "yarn add redis@6")
       const { dependencies } = JSON.parse(Fs.readFileSync(Path.join(cwd, "package.json"), "utf8"))
       assert.containsAllKeys(dependencies, ["effect", "@effect/platform-node"])
       const exists = (file: string) => Fs.existsSync(Path.join(cwd, file))

@@ -37,6 +37,13 @@ const checkInstalledPeers = async (peers, manager, snapshot) => {
   }
 }
 
+const adviseOnYarn = (manifest, peers, { isInWorkspace }) => {
+  if (isInWorkspace) say("Run it at the root of the workspace, because Yarn 1 finds no tarball from another folder.")
+  if ("@effect/platform-node" in peers && dependencyOf(manifest, "redis") === undefined) {
+    say("The index of @effect/platform-node imports its peer redis. If you import that index, run: yarn add redis@6")
+  }
+}
+
 /** Installs the list that `tarballs.ts` has written. Each file that may change is first added to `snapshot`. */
 export const install = async ({ folder, packages, peers }, manager, snapshot) => {
   const { vendor } = manager
@@ -61,6 +68,7 @@ export const install = async ({ folder, packages, peers }, manager, snapshot) =>
 
   if (manager.name === "yarn" || manager.name === "bun") {
     say(`3/3 Saved the packages in vendor, and added them to package.json. To install them, run: ${manager.install}`)
+    if (manager.name === "yarn") adviseOnYarn(manifest, peers, manager)
   } else {
     await run(`3/3 Installing with ${manager.name}`, manager.install, process.cwd())
     await checkInstalledPeers(peers, manager, snapshot)
