@@ -90,6 +90,26 @@ describe.runIf(hasBrowser)("the playground", () => {
         assert.strictEqual(await figure(page, "Reached"), "20 of 20")
       }))
 
+    it.effect("ends a repair after a restart, and says that the restarted node gets no earlier message", () =>
+      visit("nodes=8&method=mail&steps=0.kill.1_0.cut.6_0.publish.0_40.heal.0_41.start.1", async (page) => {
+        await button(page, "4×").click()
+        await page.getByText("has missed 2 nodes. A restarted node gets no earlier message.").waitFor()
+        await button(page, "Repair with anti-entropy").click()
+        await page.getByText(/has repaired the residue.*A restarted node gets no earlier message/).waitFor()
+        assert.strictEqual(await figure(page, "Reached"), "7 of 8")
+      }))
+
+    it.effect("does not blame a cut that the rumor has crossed", () =>
+      visit("nodes=20&k=1&steps=0.cut.10_0.publish.0_30.heal.0", async (page) => {
+        await button(page, "4×").click()
+        await page.getByText("The message has stopped").waitFor()
+        const informed = await page.getByRole("button", { name: "has the message" }).allInnerTexts()
+        const behindCut = informed.filter((node) => Number(node) >= 10).length
+        assert.isAbove(behindCut, 0)
+        assert.isBelow(behindCut, 10)
+        assert.include(await page.locator(".residue").innerText(), "its peers already had the rumor")
+      }))
+
     it.effect("fits the nodes, the result and the repair into the window of a laptop", () =>
       visit("nodes=20&k=1&steps=0.publish.0", async (page) => {
         await page.setViewportSize(screens.laptop)

@@ -156,6 +156,7 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
       }
     } else if (kind === "start" && !isRunning) {
       yield* sim.start(name)
+      watcher?.noteStart(node)
       if (crashWatcher?.node === node) crashWatcher = undefined
     } else if (kind === "repair") {
       watcher?.startRepair(sim.now())

@@ -18,6 +18,10 @@ export interface Spread {
   readonly repairedFrom: number | undefined
   /** The latest cut during which the message was published or sent, as the index of the first node on its second side. */
   readonly cut: number | undefined
+  /** Whether a node on the other side of that cut has had the message, even if it was killed later. */
+  readonly hasCrossedCut: boolean
+  /** The running nodes that have started after the publication, and lack the message. They do not delay `Complete`. */
+  readonly restarted: ReadonlyArray<number>
   readonly copies: number
   readonly requests: number
   readonly announcements: number
@@ -49,6 +53,8 @@ export class SpreadWatcher {
   readonly #options: Options
   /** The nodes to which a copy was delivered. Their subscribers get it a moment later. */
   readonly #reached = new Set<number>()
+  readonly #killedWithMessage = new Set<number>()
+  readonly #started = new Set<number>()
   #curve = [1]
   #state: Spread["state"] = "Spreading"
   #copies = 0
@@ -99,8 +105,26 @@ export class SpreadWatcher {
 
   /** A killed node loses its messages. */
   forget(node: number): void {
+    if (this.heard.has(node)) this.#killedWithMessage.add(node)
     this.heard.delete(node)
     this.#reached.delete(node)
+    this.#started.delete(node)
+  }
+
+  /** A topic gives a node no message that was published before its start. */
+  noteStart(node: number): void {
+    this.#started.add(node)
+  }
+
+  get #restarted(): ReadonlyArray<number> {
+    return [...this.#started.difference(this.heard)]
+  }
+
+  get #hasCrossedCut(): boolean {
+    const cut = this.#cut
+    if (cut === undefined) return false
+    const isBehindCut = (node: number): boolean => (node < cut) !== (this.#options.origin < cut)
+    return [...this.heard, ...this.#killedWithMessage].some(isBehindCut)
   }
 
   get isRepairing(): boolean {
@@ -122,7 +146,8 @@ export class SpreadWatcher {
     const { size } = this.heard
     const wasSpreading = this.#state === "Spreading"
     const isStopped = size === 0 || !this.isRepairing && round - this.#lastCopy > this.#options.quietRounds
-    this.#state = size > 0 && size === running ? "Complete" : isStopped ? "Stopped" : "Spreading"
+    const isComplete = size > 0 && size === running - this.#restarted.length
+    this.#state = isComplete ? "Complete" : isStopped ? "Stopped" : "Spreading"
     if (!wasSpreading && this.#state !== "Spreading" || round < 1 && size <= 1) return
     // direct mail does not wait for a round, so its copies count for round 1
     const index = Math.min(Math.max(round, 1), maxRounds)
@@ -142,6 +167,8 @@ export class SpreadWatcher {
       state: this.#state,
       repairedFrom: this.#repairedFrom,
       cut: this.#cut,
+      hasCrossedCut: this.#hasCrossedCut,
+      restarted: this.#restarted,
       copies: this.#copies,
       requests: this.#requests,
       announcements: this.#announcements
