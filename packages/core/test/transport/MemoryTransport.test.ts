@@ -79,8 +79,15 @@ describe("MemoryTransport", () => {
 
   it.effect("drops a datagram if no transport is open at its destination", () =>
     Effect.gen(function*() {
-      const a = peer(yield* MemoryTransport.makeNetwork().open({ address: here }))
+      const network = MemoryTransport.makeNetwork()
+      const a = peer(yield* network.open({ address: here }))
+      const atSender = yield* a.datagrams
       yield* a.send(there, bytes(1))
+      const atDestination = yield* peer(yield* network.open({ address: there })).datagrams
+      yield* a.send(there, bytes(2))
+      yield* a.send(here, bytes(3))
+      assert.deepStrictEqual((yield* atDestination.pull).map(numbers), [[2]])
+      assert.deepStrictEqual((yield* atSender.pull).map(numbers), [[3]])
     }))
 
   it.effect("copies the payload even if it is a Node.js Buffer", () =>

@@ -1,9 +1,11 @@
 import { GossipCluster } from "@effect-gossip/cluster"
 import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
+import { TestNodes } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer } from "effect"
+import { Context, Effect, Layer } from "effect"
 import { MessageStorage, RunnerStorage } from "effect/cluster"
+import { TestClock } from "effect/testing"
 
 const node = (name: string, port: number) =>
   Gossip.layer({ name }).pipe(
@@ -73,8 +75,14 @@ it.effect("a runner without a lease store fails the start", () =>
   }))
 
 it.effect("a runner shares leases that have their own options and store", () =>
-  GossipCluster.layer({ storage: "leases", clientOnly: true }).pipe(
-    Layer.provide(Layer.provide(Lease.layer({ duration: "5 seconds" }), LeaseStore.layerMemory)),
-    Layer.provide(node("a", 1)),
-    Layer.build
-  ))
+  Effect.gen(function*() {
+    const layer = GossipCluster.layer({ storage: "leases", shardingConfig: { shardsPerGroup: 2 } }).pipe(
+      Layer.provideMerge(Layer.provide(Lease.layer({ duration: "5 seconds" }), LeaseStore.layerMemory)),
+      Layer.provideMerge(node("a", 1))
+    )
+    const [context] = yield* TestNodes.start([layer])
+    yield* TestClock.adjust("20 seconds")
+    const leases = Context.get(context, Lease.Lease)
+    assert.strictEqual(leases.duration, 5000)
+    assert.deepStrictEqual(["default:1", "default:2"].map((shard) => leases.holds(shard)), [true, true])
+  }))
