@@ -7,7 +7,7 @@ import * as Result from "effect/Result"
  * the values themselves.
  *
  * @category replication
- * @since 0.1.0
+ * @since 0.2.0
  */
 export interface InnerFormat {
   /** Throws if the bytes are malformed. */
@@ -22,7 +22,7 @@ export interface InnerFormat {
  * Provide it to the layer of a map whose values are `Schema.Uint8Array`.
  *
  * @category replication
- * @since 0.1.0
+ * @since 0.2.0
  */
 export const InnerFormat: Context.Reference<InnerFormat | undefined> = Context.Reference<InnerFormat | undefined>(
   "@effect-gossip/core/replication/internal/map/innerFormat/InnerFormat",
