@@ -307,7 +307,7 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...mayImport(stateMachine, "effect/Option", "effect/Schema", "effect/Duration", "./b.ts", "../../internal/b.ts"),
   ...mayImport(stateMachine, "../../Address.ts", "effect/encoding/SchemaBinary", "@noble/hashes/sha2.js"),
   ...mayImport("packages/core/src/Gossip.ts", "effect/encoding"),
-  ...mayImport("packages/core/test/Gossip.test.ts", "../../testkit/src/internal/ringBuffer.ts"),
+  ...mayImport("packages/core/test/Gossip.test.ts", "../../testkit/src/internal/traceHash.ts"),
   ...mayImport("packages/core/test/files.system.test.ts", "node:fs"),
   ...mayImport("packages/core/test/membership/Swim.test.ts", "../../src/membership/internal/x.ts", "effect", "vitest"),
   ...mayImport(

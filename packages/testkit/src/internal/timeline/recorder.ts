@@ -1,7 +1,7 @@
 /** Records the events of a run for its timeline, in a limited amount of memory. */
+import { RingBuffer } from "@effect-gossip/core/internal/testing"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import type { Timeline } from "../../Timeline.ts"
-import { RingBuffer } from "../ringBuffer.ts"
 
 /** Keeps the events of a run. */
 export interface Recorder {

@@ -12,11 +12,12 @@
  * Time is counted in whole microseconds since the start. A JavaScript number can represent such times exactly for up to
  * 285 years.
  */
+import { Timers } from "@effect-gossip/core/internal/testing"
 import * as Effect from "effect/Effect"
 import type * as Scheduler from "effect/Scheduler"
 import { TraceHash } from "../traceHash.ts"
 import { RunQueue } from "./runQueue.ts"
-import { type Task, type Timer, TimerHeap } from "./timers.ts"
+import { type Task, Timer } from "./timers.ts"
 
 /**
  * A fiber that waits for the end of an instant. The fiber resumes at the end of the first instant in which `condition`
@@ -44,7 +45,7 @@ export class EventLoop implements Scheduler.Scheduler {
    * before it.
    */
   readonly trace = new TraceHash()
-  readonly timers = new TimerHeap<Effect.Effect<void>>()
+  readonly timers = new Timers<Timer>()
 
   readonly #queue = new RunQueue()
   readonly #waiters: Array<Waiter> = []
@@ -91,8 +92,8 @@ export class EventLoop implements Scheduler.Scheduler {
   // timers and waiters
   // ---------------------------------------------------------------------------
 
-  schedule(delay: number, task: Task<Effect.Effect<void>>): Timer<Effect.Effect<void>> {
-    const timer = this.timers.add(this.now + delay, task)
+  schedule(delay: number, task: Task): Timer {
+    const timer = new Timer(this.timers, this.now + delay, task)
     if (delay === 0 && !this.#isRunning) this.#requestRun()
     return timer
   }
@@ -131,7 +132,7 @@ export class EventLoop implements Scheduler.Scheduler {
       while (true) {
         this.#drain()
         if (done !== undefined && done()) return "Done"
-        const nextTimer = this.timers.nextTime()
+        const nextTimer = this.timers.next
         const isInstantOver = nextTimer > this.now
         if (isInstantOver && this.#waiters.length > 0) {
           const hasResumed = this.#resumeOneWaiter()
@@ -171,7 +172,9 @@ export class EventLoop implements Scheduler.Scheduler {
     this.timersFired++
     this.trace.int(this.now | 0)
     this.trace.int(this.tasks)
-    this.timers.shift()(Effect.void)
+    const timer = this.timers.take(this.now)!
+    timer.isPending = false
+    timer.task(Effect.void)
   }
 
   /**

@@ -4,7 +4,7 @@
  * Tasks run in rounds. A round consists of all tasks that are ready at its start, sorted by priority number, as in
  * Effect's `MixedScheduler`. A task that is added later waits for the next round, so that no task waits forever.
  */
-import { RingBuffer } from "../ringBuffer.ts"
+import { RingBuffer } from "@effect-gossip/core/internal/testing"
 
 type Task = () => void
 
