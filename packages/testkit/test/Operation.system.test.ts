@@ -287,3 +287,28 @@ it("a deploy does not wait for the finalizers of a process that was killed in it
     assert.isBelow(sim.now(), 60_000)
   }))
 })
+
+it.each(
+  [
+    ["a rolling deploy", Operation.rollingDeploy],
+    ["a blue/green deploy", Operation.blueGreen],
+    ["a full restart", Operation.fullRestart],
+    ["scaling", (options: Pick<Operation.DeployOptions, "gracePeriod">) => Operation.scale(1, options)]
+  ] as const
+)("%s kills a process only after its grace period", (_, operationOf) => {
+  const drain = Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("40 seconds")))
+  const secondsOfStop = (gracePeriod?: "5 seconds" | "1 minute"): number =>
+    Simulation.runSync(
+      { nodes: 2, layer: ({ name }) => name === "n1" ? drain : Layer.empty },
+      (sim) =>
+        Effect.gen(function*() {
+          const start = sim.now()
+          yield* sim.perform(operationOf({ gracePeriod }))
+          return (sim.now() - start) / 1000
+        })
+    )
+  assert.closeTo(secondsOfStop("5 seconds"), 5, 4)
+  assert.closeTo(secondsOfStop(), 30, 4)
+  assert.closeTo(secondsOfStop("1 minute"), 40, 4)
+  assert.include(Fault.format(operationOf({ gracePeriod: "1 minute" })), "the grace period is 60 s")
+})
