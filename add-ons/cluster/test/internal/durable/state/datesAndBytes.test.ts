@@ -1,4 +1,4 @@
-import { assert, describe, it } from "@effect/vitest"
+import { assert, describe, it, vi } from "@effect/vitest"
 import { Chunk, DateTime, Effect, HashMap, HashSet, Layer, Logger, Option, Schema, Stream } from "effect"
 import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
@@ -64,6 +64,7 @@ describe("the dates and bytes of an entity", () => {
     Rpc.make("Watch", { success: Data, stream: true }),
     Rpc.make("Overwrite"),
     Rpc.make("Scribble"),
+    Rpc.make("Cancel"),
     Rpc.make("Fill", { payload: { byte: Schema.Int, isAfterDeletion: Schema.Boolean } }),
     Rpc.make("Later", { payload: { data: Data } })
   ])
@@ -75,6 +76,7 @@ describe("the dates and bytes of an entity", () => {
     Watch: () => state.changes,
     Overwrite: () => Effect.map(state.get, overwrite),
     Scribble: () => Effect.asVoid(Effect.map(state.get, ({ bytes }) => bytes.fill(9))),
+    Cancel: () => state.cancel("none"),
     Fill: Effect.fnUntraced(function*({ payload }) {
       if (payload.isAfterDeletion) yield* state.delete
       yield* state.update((data) => {
@@ -102,6 +104,17 @@ describe("the dates and bytes of an entity", () => {
         assert.deepStrictEqual(yield* plan.Get(), makeData(1))
       }).pipe(Effect.provide(live))
   )
+
+  it.effect("are not copied for a handler that does not read the state", () =>
+    Effect.gen(function*() {
+      const plan = yield* client
+      yield* plan.Set({ data: makeData(2) })
+      using slice = vi.spyOn(Uint8Array.prototype, "slice")
+      yield* plan.Cancel()
+      assert.lengthOf(slice.mock.calls, 0)
+      yield* plan.Scribble()
+      assert.lengthOf(slice.mock.calls, 1)
+    }).pipe(Effect.provide(live)))
 
   it.effect.each(["Set", "Later"] as const)("do not change with the payload of %s", (tag) =>
     Effect.gen(function*() {
