@@ -39,7 +39,8 @@ export const commitTime = Metric.histogram("gossip_entity_commit_seconds", {
 
 /**
  * Number of entities in the shards of this runner whose next timer or task is over 5 s late. One that has started in
- * time does not count, however long it runs. One that has failed counts from the end of its pause.
+ * time does not count, however long it runs, but one that waits behind it does. One that has failed counts from the end
+ * of its pause.
  *
  * The runner asks the store every 5 s, and counts up to 1,000 entities. While the store is unavailable, the gauge keeps
  * its last value.

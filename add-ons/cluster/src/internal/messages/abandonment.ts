@@ -47,11 +47,18 @@ const abandonIfStopping = <E>(
     return Effect.interrupt
   })
 
-/** Wraps a call of a client. It hides the attempt from the call, because a local handler inherits its context. */
-export const guardCall = <A, E>(isStopping: Effect.Effect<boolean>, call: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+/**
+ * Wraps a call of a client. It hides the attempt from the call, because a local handler inherits its context.
+ * `onRefused` runs if the call is not sent.
+ */
+export const guardCall = <A, E>(
+  isStopping: Effect.Effect<boolean>,
+  call: Effect.Effect<A, E>,
+  onRefused: Effect.Effect<void>
+): Effect.Effect<A, E> =>
   CurrentAttempt.use((attempt) => {
     if (attempt === undefined) return call
-    if (attempt.isAbandoned) return Effect.interrupt
+    if (attempt.isAbandoned) return Effect.andThen(onRefused, Effect.interrupt)
     return call.pipe(
       Effect.provideService(CurrentAttempt, undefined),
       Effect.catchCause((cause) => abandonIfStopping(isStopping, attempt, cause))
@@ -60,11 +67,12 @@ export const guardCall = <A, E>(isStopping: Effect.Effect<boolean>, call: Effect
 
 export const guardStream = <A, E, R>(
   isStopping: Effect.Effect<boolean>,
-  stream: Stream.Stream<A, E, R>
+  stream: Stream.Stream<A, E, R>,
+  onRefused: Effect.Effect<void>
 ): Stream.Stream<A, E, R> =>
   Stream.unwrap(CurrentAttempt.use((attempt) => {
     if (attempt === undefined) return Effect.succeed(stream)
-    if (attempt.isAbandoned) return Effect.interrupt
+    if (attempt.isAbandoned) return Effect.andThen(onRefused, Effect.interrupt)
     return Effect.succeed(stream.pipe(
       Stream.provideService(CurrentAttempt, undefined),
       Stream.catchCause((cause) => Stream.fromEffect(abandonIfStopping(isStopping, attempt, cause)))

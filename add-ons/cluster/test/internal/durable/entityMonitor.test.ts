@@ -150,6 +150,24 @@ test(
   })
 )
 
+test(
+  "the lookup tells running work from work that waits",
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.on("n0", startTask("secret-slow"))
+    yield* sim.advance("1 second")
+    assert.deepInclude(yield* sim.on("n0", where), { running: { timers: 0, tasks: 1 }, nextTimerAt: null })
+
+    // The newer task waits for the one that it has replaced.
+    yield* sim.on("n0", startTask("secret-quick"))
+    assert.deepInclude(yield* sim.on("n0", where), { running: { timers: 0, tasks: 1 }, nextTimerAt: -1 })
+
+    yield* sim.advance("1 minute")
+    yield* sim.on("n0", plan("secret-slow"))
+    yield* sim.advance("1 second")
+    assert.deepInclude(yield* sim.on("n0", where), { running: { timers: 1, tasks: 0 }, nextTimerAt: null })
+  })
+)
+
 for (const mode of ["stall", "refuse"] as const) {
   test(
     `an idle runner reports an outage of the store in the mode ${mode}, until it ends`,

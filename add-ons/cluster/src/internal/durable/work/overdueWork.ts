@@ -7,15 +7,17 @@
  *
  * A row keeps the due time of a running timer until that timer commits. But a slow timer is not a late one, so such a
  * row counts only in two cases: a timer of the entity has started late since the last count, or is late and still waits.
+ * A timer runs only once its handler has started. Until then it waits, for example behind another timer of its entity.
  */
+import * as Arr from "effect/Array"
 import { Clock } from "effect/Clock"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
 import { escapeType, typeOf } from "../../names.ts"
 import { CurrentRunner, storedShard } from "../../shards/currentRunner.ts"
-import { wakeAtOnce } from "../../store/wakeTime.ts"
+import { wakeAtOnce, type WakeTime } from "../../store/wakeTime.ts"
 import { makeWarnOnFailure } from "../../warnOnFailure.ts"
-import { dueAt, type StoredWork } from "../state/storedWork.ts"
+import { dueAt, earliest, type Kind, type StoredWork } from "../state/storedWork.ts"
 import type { WatchedStore } from "../watchedStore.ts"
 import type { FailingWork } from "./failingWork.ts"
 
@@ -39,15 +41,31 @@ interface TypeCount {
   streak: number
 }
 
-/** Returns the timers of an entity that are not running. */
-export type WaitingWork = () => ReadonlyArray<StoredWork>
-
-interface RunningTimer {
+/** An attempt of a timer or a task. */
+export interface Attempt {
   readonly key: string
-  readonly dueTime: number
-  readonly waiting: WaitingWork
+  readonly kind: Kind
+  readonly work: StoredWork
+  /** Returns all timers and tasks of the entity, whether they run or not. */
+  readonly allWork: () => ReadonlyArray<StoredWork>
+}
+
+interface RunningTimer extends Attempt {
   /** Whether the timer has started late, and no count has seen this yet. */
   isNewlyLate: boolean
+}
+
+/** What an entity runs at the moment. */
+export interface Activity {
+  readonly running: { readonly timers: number; readonly tasks: number }
+  /** The due time of the earliest timer or task that does not run. */
+  readonly nextTimerAt: WakeTime
+}
+
+/** Returns the timers of an entity that do not run. `running` has those that do. */
+const waitingBeside = (running: ReadonlyArray<RunningTimer>): ReadonlyArray<StoredWork> => {
+  const ids = new Set(running.map(({ work }) => work.id))
+  return running[0]?.allWork().filter(({ id }) => !ids.has(id)) ?? []
 }
 
 /** Identifies a timer by the two values that a query returns: the key of its entity, and its due time. */
@@ -80,13 +98,14 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
 
   /** Returns the names of the running timers whose rows must not count. Timers up to the time `until` are late. */
   const excuseRunningTimers = (until: number) => {
-    const lateKeys = new Set<string>()
-    for (const timer of runningTimers) {
-      if (timer.isNewlyLate || timer.waiting().some(({ at }) => at <= until)) lateKeys.add(timer.key)
-      timer.isNewlyLate = false
+    const excused = new Set<string>()
+    for (const [key, running] of Object.entries(Arr.groupBy(runningTimers, ({ key }) => key))) {
+      const hasStartedLate = running.some(({ isNewlyLate }) => isNewlyLate)
+      for (const timer of running) timer.isNewlyLate = false
+      if (hasStartedLate || waitingBeside(running).some(({ at }) => at <= until)) continue
+      for (const { work } of running) excused.add(timerName(key, dueAt(work)))
     }
-    const excused = [...runningTimers].filter(({ key }) => !lateKeys.has(key))
-    return new Set(excused.map(({ dueTime, key }) => timerName(key, dueTime)))
+    return excused
   }
 
   const count = Effect.gen(function*() {
@@ -138,14 +157,26 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
       yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(escapeType(type))))
       return () => entry.count
     }),
-    /** Runs an attempt of a timer. However long it runs, the timer counts as late at most once. */
-    track: <A, E, R>(key: string, timer: StoredWork, attempt: Effect.Effect<A, E, R>, waiting: WaitingWork) =>
+    /**
+     * Runs an attempt, which must run `markStarted` when its handler starts. However long the handler then runs, the timer
+     * counts as late at most once.
+     */
+    track: <A, E, R>(attempt: Attempt, run: (markStarted: Effect.Effect<void>) => Effect.Effect<A, E, R>) =>
       Effect.suspend(() => {
-        const isNewlyLate = clock.currentTimeMillisUnsafe() - timer.at >= interval
-        const entry = { key, dueTime: dueAt(timer), waiting, isNewlyLate }
-        runningTimers.add(entry)
-        return Effect.ensuring(attempt, Effect.sync(() => runningTimers.delete(entry)))
-      })
+        const entry: RunningTimer = { ...attempt, isNewlyLate: false }
+        const markStarted = Effect.sync(() => {
+          entry.isNewlyLate = clock.currentTimeMillisUnsafe() - attempt.work.at >= interval
+          runningTimers.add(entry)
+        })
+        return Effect.ensuring(run(markStarted), Effect.sync(() => runningTimers.delete(entry)))
+      }),
+    /** Returns `undefined` if the entity runs nothing in this process. */
+    activityOf: (key: string): Activity | undefined => {
+      const running = [...runningTimers].filter((timer) => timer.key === key)
+      if (running.length === 0) return undefined
+      const tasks = running.filter(({ kind }) => kind === "task").length
+      return { running: { timers: running.length - tasks, tasks }, nextTimerAt: earliest(waitingBeside(running)) }
+    }
   }
 })
 

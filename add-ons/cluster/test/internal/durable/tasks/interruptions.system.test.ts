@@ -2,7 +2,7 @@
 import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
-import { type Duration, Effect, Layer, Logger, Schema, Stream } from "effect"
+import { type Duration, Effect, Layer, Logger, References, Schema, Stream } from "effect"
 import { ClusterError, ClusterSchema, Entity, EntityAddress, EntityId, ShardId, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../../../../src/ClusterTest.ts"
@@ -47,12 +47,15 @@ interface Options {
   /** The timeout of a task. With it, there is no deploy. */
   readonly timeout?: Duration.Input
   readonly tasksPerOrder?: number
+  /** Gets each line of the log, with its level. */
+  readonly log?: Array<string>
 }
 
-const run = (work: (task: Task) => Step, { tasksPerOrder = 1, timeout }: Options = {}): Result => {
+const run = (work: (task: Task) => Step, { log, tasksPerOrder = 1, timeout }: Options = {}): Result => {
   let failures = 0
   let auditedRefunds = 0
-  const logging = Logger.layer([Logger.make(({ message }) => {
+  const logging = Logger.layer([Logger.make(({ logLevel, message }) => {
+    log?.push(`${logLevel} ${String(message)}`)
     if (String(message).includes("has failed, and runs again")) failures++
   })])
   const Orders = DurableEntity.make(Order, {
@@ -72,7 +75,7 @@ const run = (work: (task: Task) => Step, { tasksPerOrder = 1, timeout }: Options
   )
   const layer = Layer.provideMerge(
     ClusterTest.layer(application, { persistMessages: true, shardingConfig: { shardsPerGroup: 4 } }),
-    logging
+    [logging, Layer.succeed(References.MinimumLogLevel, "Info")]
   )
   const describeOrder = Effect.fnUntraced(function*(id: string) {
     return `${yield* (yield* Order.client)(id).Get()} ${yield* (yield* Wallet.client)(id).Get()}`
@@ -113,6 +116,42 @@ describe("an attempt that the library interrupts", () => {
       return Effect.andThen(add(entityId, -30), Effect.onError(ship, () => refund(entityId)))
     }, { timeout: "2 seconds" })
     assert.deepStrictEqual(result, allShipped(70, ids.length))
+  })
+
+  const watch = (id: string): Step =>
+    Effect.orDie(Effect.flatMap(Wallet.client, (wallet) => Stream.runHead(wallet(id).Watch())))
+
+  it.each([["Add", (id: string) => add(id, 30)], ["Watch", watch]] as const)(
+    "logs its refused call %s, once a minute in each process",
+    (tag, release) => {
+      const log: Array<string> = []
+      run(({ entityId, failures }) => failures > 0 ? Effect.void : Effect.ensuring(Effect.never, release(entityId)), {
+        timeout: "2 seconds",
+        log
+      })
+      const lines = log.filter((line) => line.includes("was not sent"))
+      assert.isNotEmpty(lines)
+      assert.isAtMost(lines.length, 3)
+      for (const line of lines) assert.include(line, `Warn the call ${tag} to Wallet/`)
+    }
+  )
+
+  const restartsIn = (log: ReadonlyArray<string>): ReadonlyArray<string> =>
+    log.filter((line) => line.includes("starts again at the next runner"))
+
+  it("is logged in a deploy, once a minute in each process, and as no warning", () => {
+    const log: Array<string> = []
+    run(() => Effect.sleep("20 seconds"), { tasksPerOrder: 3, log })
+    const lines = restartsIn(log)
+    assert.isNotEmpty(lines)
+    assert.isAtMost(lines.length, 6)
+    for (const line of lines) assert.match(line, /^Info a task of Order\/\d+ was interrupted/)
+  })
+
+  it("is not logged as a move at its timeout", () => {
+    const log: Array<string> = []
+    run(({ failures }) => failures > 0 ? Effect.void : Effect.never, { timeout: "2 seconds", log })
+    assert.isEmpty(restartsIn(log))
   })
 
   const payInSteps = (id: string): Step =>
