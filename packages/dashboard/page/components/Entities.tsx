@@ -26,7 +26,7 @@ const Types = ({ history, types }: Props) => {
           figures={[
             ["In memory", Format.count(all.active)],
             ["Commit time", optional(all.commitTime, Format.millis) ?? "–"],
-            ["Entities with overdue work", overdue(all.overdueTimers)],
+            ["Overdue entities", overdue(all.overdueTimers)],
             ["Refused writes", Format.count(all.refusedWrites)]
           ]}
         />
@@ -39,7 +39,7 @@ const Types = ({ history, types }: Props) => {
           { title: "In memory", className: "number", cell: ({ active }) => Format.count(active) },
           { title: "Commits/s", className: "number minor", cell: (row) => optional(row.commitRate, Format.decimal) },
           { title: "Commit time", className: "number minor", cell: (row) => optional(row.commitTime, Format.millis) },
-          { title: "With overdue work", className: "number", cell: (row) => overdue(row.overdueTimers) },
+          { title: "Overdue entities", className: "number", cell: (row) => overdue(row.overdueTimers) },
           { title: "Refused writes", className: "number", cell: (row) => Format.count(row.refusedWrites) }
         ]}
       />
