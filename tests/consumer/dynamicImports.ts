@@ -47,7 +47,8 @@ const imports = [
   "./internal/tls/transport.ts",
   "./PortableCipher.ts",
   "./internal/page.ts",
-  // Only the executable has this import, and it always runs as an ES module.
+  // Only the executable has these imports, and it always runs as an ES module.
+  "./run.ts",
   "../dashboardServer.ts",
   // No program below tries this import of the testkit, because only Vitest runs that module.
   "@effect/platform-node/NodeFileSystem"
