@@ -5,7 +5,7 @@ import * as LeaseTest from "@effect-gossip/lease/LeaseTest"
 import { Fault } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Effect, Fiber, Logger, Schedule, Schema } from "effect"
+import { Effect, Fiber, Layer, Logger, Schedule, Schema } from "effect"
 import { loadSample } from "../../../tests/repository/recipes/support.ts"
 
 const guide = "add-ons/lease/docs/leases.md"
@@ -14,10 +14,11 @@ type Job = Effect.Effect<unknown, Error, Lease.Lease>
 const { consumeOnOneNode } = await loadSample<{ consumeOnOneNode: Job }>(guide, "const consumeQueue", [
   "consumeOnOneNode"
 ])
-const { importNow, nightlyImport } = await loadSample<{ importNow: Job; nightlyImport: Job }>(
+type JobLayer = Layer.Layer<never, Error, Lease.Lease>
+const { importNow, NightlyImport } = await loadSample<{ importNow: Job; NightlyImport: JobLayer }>(
   guide,
   "const importNow",
-  ["importNow", "nightlyImport"]
+  ["importNow", "NightlyImport"]
 )
 
 /** Returns an effect with a logger that passes each line to `onLine`. The samples do their work by logging. */
@@ -92,7 +93,7 @@ it.simulation(
       const onLine = (line: string) => {
         if (line.includes("importing the prices")) starts.push(sim.now())
       }
-      for (const name of sim.running()) yield* sim.on(name, watched(nightlyImport, onLine))
+      for (const name of sim.running()) yield* sim.on(name, watched(Layer.launch(NightlyImport), onLine))
       yield* sim.advance("10 seconds")
       const runs = yield* Effect.forEach(sim.running(), (name) => sim.on(name, watched(importNow, onLine)))
       yield* sim.advance("130 seconds")
