@@ -2,7 +2,7 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Context, Effect, Layer, Schema } from "effect"
-import { findAccess } from "../../src/internal.ts"
+import { findDataServer } from "../../src/internal.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
 import { reasonTagOf } from "../support/failures.ts"
 import { maps, type Sim } from "./maps.ts"
@@ -26,7 +26,7 @@ describe("a write fails over an unreadable entry", () => {
     Effect.gen(function*() {
       const map = yield* open(sim, "n0", Schema.Int)
       yield* map.awaitSynced
-      const access = (yield* sim.on("n0", findAccess("test/Things")))!
+      const serve = (yield* sim.on("n0", findDataServer("test/Things")))!
       const lines = [{ map: "test/Things", key: "a", value: "text" }]
       const flags = {
         isCheck: false,
@@ -36,7 +36,7 @@ describe("a write fails over an unreadable entry", () => {
         allowUnreadable: false,
         prefix: null
       }
-      yield* sim.on("n0", access({ _tag: "ImportLines", name: "test/Things", lines, ...flags }, () => Effect.void))
+      yield* sim.on("n0", serve({ _tag: "ImportLines", name: "test/Things", lines, ...flags }, () => Effect.void))
       yield* expectProtected(map, 1)
     }))
 

@@ -5,9 +5,9 @@ import { Context, Effect, Layer, Schema, Scope } from "effect"
 import { constVoid } from "effect/Function"
 import * as Crdt from "../../src/crdt/Crdt.ts"
 import type * as Gossip from "../../src/Gossip.ts"
-import { findAccess } from "../../src/replication/internal/access/findAccess.ts"
-import type { Request } from "../../src/replication/internal/access/requests.ts"
 import { MapOptions } from "../../src/replication/internal/collection/options.ts"
+import { findDataServer } from "../../src/replication/internal/dataServer/findDataServer.ts"
+import type { Request } from "../../src/replication/internal/dataServer/requests.ts"
 import * as ReplicatedCrdt from "../../src/replication/ReplicatedCrdt.ts"
 import * as ReplicatedMap from "../../src/replication/ReplicatedMap.ts"
 import { Replication } from "../../src/replication/Replication.ts"
@@ -28,7 +28,7 @@ const layer = (node: { readonly name: string }) => {
 
 const keys = Bans.use((bans) => bans.keys)
 const increment = BanCount.use((count) => count.update((state, writer) => Count.increment(state, writer)))
-const ask = (request: Request) => Effect.flatMap(findAccess(name), (access) => access!(request, () => Effect.void))
+const ask = (request: Request) => Effect.flatMap(findDataServer(name), (serve) => serve!(request, () => Effect.void))
 
 describe("a map and a CRDT of one name", () => {
   for (const canary of ["crdt", longName]) {

@@ -2,7 +2,7 @@
  * Answers the commands `effect-gossip map` and `effect-gossip backup`. Only the local socket has these routes, because only
  * the node's user can open that socket. The token of an HTTP port is also the dashboard's password, and must not reach values.
  */
-import { DataRequests, findAccess, listAccesses } from "@effect-gossip/core/internal"
+import { DataRequests, findDataServer, listDataServers } from "@effect-gossip/core/internal"
 import { Overview } from "@effect-gossip/core/Overview"
 import type { Replication } from "@effect-gossip/core/Replication"
 import { Status } from "@effect-gossip/core/Status"
@@ -28,13 +28,13 @@ const answerRequest = Effect.fnUntraced(function*(incoming: Http.IncomingMessage
       const request = Option.getOrUndefined(decodeRequest(yield* Effect.promise(() => text(incoming))))
       if (request === undefined) return refused("the command is of another release. Use that of the node's release")
       if (request._tag === "List") {
-        for (const access of yield* listAccesses()) yield* access(request, send)
+        for (const serve of yield* listDataServers()) yield* serve(request, send)
         return { ending: "Done", outcome: DataRequests.nothing }
       }
-      const access = yield* findAccess(request.name)
-      if (access === undefined) return refused(`the node does not have ${request.name} open`)
+      const serve = yield* findDataServer(request.name)
+      if (serve === undefined) return refused(`the node does not have ${request.name} open`)
       response.flushHeaders()
-      return { ending: "Done", outcome: yield* access(request, send) }
+      return { ending: "Done", outcome: yield* serve(request, send) }
     }
   ).pipe(
     Effect.catch(({ message }) => Effect.succeed(refused(message))),

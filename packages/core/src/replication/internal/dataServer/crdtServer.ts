@@ -6,7 +6,7 @@ import { retiredBelow } from "../../../crdt/causalContext.ts"
 import type { State } from "../../../crdt/state.ts"
 import type { States } from "../../../crdt/states.ts"
 import type { OpenCollection } from "../openCollection.ts"
-import { describe, type Handle, orRefuse, refuse } from "./access.ts"
+import { describe, type Handle, orRefuse, refuse } from "./dataServer.ts"
 import { type Line, type LineOutcome, nothing, type RequestOf, unchanged } from "./requests.ts"
 
 export interface Parts {

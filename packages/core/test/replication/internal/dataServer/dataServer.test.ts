@@ -1,11 +1,11 @@
 import { assert, it } from "@effect/vitest"
 import { Effect, Fiber, Logger } from "effect"
-import { type Access, register } from "../../../../src/replication/internal/access/access.ts"
+import { type DataServer, register } from "../../../../src/replication/internal/dataServer/dataServer.ts"
 import type { OpenCollection } from "../../../../src/replication/internal/openCollection.ts"
 
 it.effect("logs a writing request that is interrupted while it waits for the store", () =>
   Effect.gen(function*() {
-    const all = new Map<string, Access>()
+    const all = new Map<string, DataServer>()
     const collection = { handle: { name: "Users" }, gate: { isSynced: () => true } } as OpenCollection
     yield* register(all, collection, () => Effect.never)
     const lines: Array<string> = []

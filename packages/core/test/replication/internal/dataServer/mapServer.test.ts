@@ -1,8 +1,8 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Context, Effect, Layer, Schema } from "effect"
-import { findAccess } from "../../../../src/internal.ts"
-import type { MapLine, Request } from "../../../../src/replication/internal/access/requests.ts"
+import { findDataServer } from "../../../../src/internal.ts"
+import type { MapLine, Request } from "../../../../src/replication/internal/dataServer/requests.ts"
 import * as ReplicatedMap from "../../../../src/replication/ReplicatedMap.ts"
 import { maps, type Sim } from "../../maps.ts"
 
@@ -14,13 +14,13 @@ const open = Effect.fnUntraced(
     class Things extends ReplicatedMap.Service<Things>()(name, { key, value }) {}
     const map = Context.get(yield* sim.on("n0", Layer.buildWithScope(Things.layer, yield* Effect.scope)), Things)
     yield* map.awaitSynced
-    const access = (yield* sim.on("n0", findAccess(name)))!
+    const serve = (yield* sim.on("n0", findDataServer(name)))!
 
     /** Returns the lines of the answer, or the text of the refusal. */
     const ask = (request: Request): Effect.Effect<ReadonlyArray<MapLine> | string> =>
       Effect.suspend(() => {
         const all: Array<object> = []
-        return sim.on("n0", access(request, (lines) => Effect.sync(() => all.push(...lines)))).pipe(
+        return sim.on("n0", serve(request, (lines) => Effect.sync(() => all.push(...lines)))).pipe(
           Effect.match({ onSuccess: () => all as Array<MapLine>, onFailure: ({ message }) => message })
         )
       })
@@ -49,7 +49,7 @@ const open = Effect.fnUntraced(
         (answer) => typeof answer === "string" ? answer : answer[0]!.value
       )
 
-    return { access, map, restore, select, set }
+    return { serve, map, restore, select, set }
   }
 )
 
@@ -113,13 +113,13 @@ describe("a prefix", () => {
     Effect.gen(function*() {
       let reads = 0
       const counted = Schema.Int.check(Schema.makeFilter(() => ++reads > 0))
-      const { access, map, select } = yield* open(sim, Schema.String, counted)
+      const { serve, map, select } = yield* open(sim, Schema.String, counted)
       yield* map.setAll(Array.from({ length: 2000 }, (_, index) => [`k${index}/`, index] as const))
       yield* sim.advance("3 seconds")
       reads = 0
       assert.deepStrictEqual(yield* select("k7/"), ["k7/"])
       const watched: Array<object> = []
-      const watch = access(
+      const watch = serve(
         { _tag: "WatchPrefix", name, prefix: "k7/" },
         (lines) => Effect.sync(() => watched.push(...lines))
       )
@@ -141,13 +141,13 @@ describe("an export", () => {
     alone,
     (sim) =>
       Effect.gen(function*() {
-        const { access, map } = yield* open(sim, Schema.String, Schema.String)
+        const { serve, map } = yield* open(sim, Schema.String, Schema.String)
         const large = "x".repeat(100_000)
         yield* map.setAll([["a", large], ["b", large], ["c", large]])
         const parts: Array<ReadonlyArray<object>> = []
         const change = Effect.orDie(Effect.andThen(map.delete("b"), map.setAll([["c", "new"], ["d", "new"]])))
         const send = (lines: ReadonlyArray<object>) => Effect.andThen(Effect.sync(() => parts.push(lines)), change)
-        yield* sim.on("n0", access({ _tag: "Export", name }, send))
+        yield* sim.on("n0", serve({ _tag: "Export", name }, send))
         assert.deepStrictEqual(parts, ["a", "b", "c"].map((key) => [{ map: name, key, value: large, expiresAt: null }]))
       })
   )

@@ -3,8 +3,8 @@ import { assert, describe } from "@effect/vitest"
 import { Effect, Result, Schema } from "effect"
 import * as Base64 from "effect/encoding/Base64"
 import { GCounter, ORSet } from "../../../../src/crdt/Crdt.ts"
-import { findAccess } from "../../../../src/internal.ts"
-import type { CrdtLine } from "../../../../src/replication/internal/access/requests.ts"
+import { findDataServer } from "../../../../src/internal.ts"
+import type { CrdtLine } from "../../../../src/replication/internal/dataServer/requests.ts"
 import * as ReplicatedCrdt from "../../../../src/replication/ReplicatedCrdt.ts"
 
 class Visits extends ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: GCounter }) {}
@@ -25,7 +25,7 @@ const retire = (state: State, bound: number): State => GCounter.merge(state, GCo
 const importStates = Effect.fnUntraced(function*(...states: ReadonlyArray<State>) {
   const visits = yield* Visits
   yield* visits.awaitSynced
-  const access = (yield* findAccess("test/Visits"))!
+  const serve = (yield* findDataServer("test/Visits"))!
   const encode = Schema.encodeSync(GCounter.schema)
   const lines = states.map((state) => ({ crdt: "test/Visits", state: Base64.encode(encode(state)) }))
   const flags = {
@@ -37,7 +37,7 @@ const importStates = Effect.fnUntraced(function*(...states: ReadonlyArray<State>
     prefix: null
   }
   const isAccepted = yield* Effect.isSuccess(
-    access({ _tag: "ImportLines", name: "test/Visits", lines, ...flags }, () => Effect.void)
+    serve({ _tag: "ImportLines", name: "test/Visits", lines, ...flags }, () => Effect.void)
   )
   return { isAccepted, value: yield* visits.value }
 })
@@ -87,9 +87,9 @@ describe("an import of a CRDT", () => {
         Effect.gen(function*() {
           yield* (yield* Tags).awaitSynced
           const name = "test/Tags"
-          const access = (yield* findAccess(name))!
+          const serve = (yield* findDataServer(name))!
           const exported: Array<object> = []
-          const exportState = access({ _tag: "Export", name }, (lines) => Effect.sync(() => exported.push(...lines)))
+          const exportState = serve({ _tag: "Export", name }, (lines) => Effect.sync(() => exported.push(...lines)))
           const flags = {
             isCheck: false,
             isBackup: false,
@@ -99,7 +99,7 @@ describe("an import of a CRDT", () => {
             prefix: null
           }
           const accepts = (line: CrdtLine) =>
-            Effect.isSuccess(access({ _tag: "ImportLines", name, lines: [line], ...flags }, () => Effect.void))
+            Effect.isSuccess(serve({ _tag: "ImportLines", name, lines: [line], ...flags }, () => Effect.void))
           const Numbers = ORSet(Schema.Int)
           const numbers = Result.getOrThrow(Numbers.add(Numbers.empty, { node: "blue", incarnation: 10 }, 1))
           const line = { crdt: name, state: Base64.encode(Schema.encodeSync(Numbers.schema)(numbers)) }

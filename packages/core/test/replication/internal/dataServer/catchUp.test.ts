@@ -1,13 +1,13 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect } from "effect"
-import { findAccess } from "../../../../src/internal.ts"
+import { findDataServer } from "../../../../src/internal.ts"
 import { entriesOf, flags, maps, numbers, type Sim } from "../../maps.ts"
 
 /** Returns whether `n0` has fetched all of a map from the member. */
 const catchUp = Effect.fnUntraced(function*(sim: Sim, name: string, member: string) {
-  const access = (yield* sim.on("n0", findAccess(name)))!
-  return yield* sim.on("n0", Effect.isSuccess(access({ _tag: "CatchUp", name, member }, () => Effect.void)))
+  const serve = (yield* sim.on("n0", findDataServer(name)))!
+  return yield* sim.on("n0", Effect.isSuccess(serve({ _tag: "CatchUp", name, member }, () => Effect.void)))
 })
 
 it.simulation(

@@ -6,8 +6,8 @@ import {
   makeForm,
   normalize,
   readingsOf
-} from "../../../../src/replication/internal/access/entryForms.ts"
-import { dateOf, parseJson, parseTime } from "../../../../src/replication/internal/access/taggedJson.ts"
+} from "../../../../src/replication/internal/dataServer/entryForms.ts"
+import { dateOf, parseJson, parseTime } from "../../../../src/replication/internal/dataServer/taggedJson.ts"
 
 const form = makeForm(undefined)
 

@@ -1,8 +1,8 @@
 import { assert, it } from "@effect/vitest"
 import { Effect, Random, Result } from "effect"
 import * as Cbor from "../../../../src/internal/encoding/cbor.ts"
-import { makeForm } from "../../../../src/replication/internal/access/entryForms.ts"
-import { dateOf } from "../../../../src/replication/internal/access/taggedJson.ts"
+import { makeForm } from "../../../../src/replication/internal/dataServer/entryForms.ts"
+import { dateOf } from "../../../../src/replication/internal/dataServer/taggedJson.ts"
 
 const leaves: ReadonlyArray<unknown> = [
   ...[undefined, null, true, 0, -0, 0.1, NaN, Infinity, -Infinity, 2 ** 53, -1e300, 5n, -(2n ** 70n)],

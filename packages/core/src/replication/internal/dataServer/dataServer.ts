@@ -1,4 +1,4 @@
-/** Answers the requests of `requests.ts` for one open collection. Each map and each CRDT registers its `Access`. */
+/** The server of the commands `effect-gossip map` and `backup`. Each open map and CRDT registers its own `DataServer`. */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Schema from "effect/Schema"
@@ -20,7 +20,7 @@ export const orRefuse = <A, E extends { readonly message: string }>(
 /** Sends lines to the command, and waits while the command reads slowly. */
 export type Send = (lines: ReadonlyArray<object>) => Effect.Effect<void>
 
-export type Access = (request: Request, send: Send) => Effect.Effect<Outcome, Refused>
+export type DataServer = (request: Request, send: Send) => Effect.Effect<Outcome, Refused>
 
 /** The result of a request, with the version of its last write if it has written. */
 export interface Handled {
@@ -48,7 +48,7 @@ const isWrite = (request: Request): boolean =>
 
 /** Offers a collection to the command until the scope closes. */
 export const register = (
-  all: Map<string, Access>,
+  all: Map<string, DataServer>,
   collection: OpenCollection,
   handle: Handle
 ): Effect.Effect<void, never, Scope> => {
@@ -66,7 +66,7 @@ export const register = (
     return Effect.logInfo(`the command effect-gossip may have written to ${name}: its request was interrupted`)
   }
 
-  const access: Access = Effect.fnUntraced(function*(request, send) {
+  const serve: DataServer = Effect.fnUntraced(function*(request, send) {
     if (request._tag === "List") return (yield* handle(request, send)).outcome
     if (!collection.gate.isSynced()) return yield* refuse(`the first sync of ${name} is not complete`)
     if (request._tag === "AwaitStable") {
@@ -88,6 +88,6 @@ export const register = (
   })
 
   return Effect.asVoid(
-    Effect.acquireRelease(Effect.sync(() => all.set(name, access)), () => Effect.sync(() => all.delete(name)))
+    Effect.acquireRelease(Effect.sync(() => all.set(name, serve)), () => Effect.sync(() => all.delete(name)))
   )
 }
