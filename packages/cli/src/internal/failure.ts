@@ -15,3 +15,6 @@ export class Failure extends Schema.TaggedError<Failure>()("Failure", {
     return [this.error, this.remedy].join(" ").trim()
   }
 }
+
+export const problem = (error: string, remedy?: string): Failure =>
+  new Failure(remedy === undefined ? { reason: "Problem", error } : { reason: "Problem", error, remedy })

@@ -17,10 +17,9 @@ import {
   findSuccessors
 } from "../data/backupSources.ts"
 import { backupVersion, type Footer, type Header } from "../data/dataFile.ts"
-import { problem } from "../data/lines.ts"
 import * as LocalNodes from "../data/localNodes.ts"
 import { entries, printLines, showProgress, toFileText } from "../data/terminal.ts"
-import type { Failure } from "../failure.ts"
+import { type Failure, problem } from "../failure.ts"
 import { listNames } from "../layout.ts"
 import * as Output from "../output.ts"
 

@@ -2,10 +2,9 @@
 import type * as Overview from "@effect-gossip/core/Overview"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import type { Failure } from "../failure.ts"
+import { type Failure, problem } from "../failure.ts"
 import { listNames } from "../layout.ts"
 import type { MemberStatus } from "../memberStatus.ts"
-import { problem } from "./lines.ts"
 import * as LocalNodes from "./localNodes.ts"
 import { areInContact, isServing } from "./trust.ts"
 

@@ -13,8 +13,8 @@ import * as Fs from "node:fs"
 import * as Os from "node:os"
 import * as Path from "node:path"
 import { pipeline } from "node:stream/promises"
-import type { Failure } from "../failure.ts"
-import { forEachLines, problem, wrongFile } from "./lines.ts"
+import { type Failure, problem } from "../failure.ts"
+import { forEachLines, wrongFile } from "./lines.ts"
 
 export const backupVersion = 1
 

@@ -1,7 +1,7 @@
 /** Splits a stream of bytes into lines, however an editor or a shell has saved them. */
 import * as Effect from "effect/Effect"
 import { TextDecoder } from "node:util"
-import { Failure } from "../failure.ts"
+import { type Failure, problem } from "../failure.ts"
 
 /** The longest line, in characters. The JSON of the largest value, 1 MiB, needs less. */
 export const maxLineLength = 32 * 1024 * 1024
@@ -13,9 +13,6 @@ const decoderFor = ([first, second]: Uint8Array): TextDecoder => {
   const utf16 = isLittleEndian ? "utf-16le" : "utf-16be"
   return new TextDecoder(isLittleEndian || isBigEndian ? utf16 : "utf-8", { fatal: true })
 }
-
-export const problem = (error: string, remedy?: string): Failure =>
-  new Failure(remedy === undefined ? { reason: "Problem", error } : { reason: "Problem", error, remedy })
 
 /** One good line of a file. */
 export const sampleLine: string =

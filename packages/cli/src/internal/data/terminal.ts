@@ -3,9 +3,8 @@ import * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
 import { fstatSync, writeFileSync } from "node:fs"
 import * as Escape from "../escape.ts"
-import type { Failure } from "../failure.ts"
+import { type Failure, problem } from "../failure.ts"
 import * as StandardOutput from "../standardOutput.ts"
-import { problem } from "./lines.ts"
 
 const cannotWrite = ({ message }: Error): Failure => problem(`Cannot write the output: ${message}.`)
 
