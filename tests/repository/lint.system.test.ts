@@ -209,6 +209,7 @@ const fixtures: ReadonlyArray<Fixture> = [
     ])
   }),
   ...between("imports(folders)", "unknown/A", "Address"),
+  ...forbidden("imports(folders)", ["add-ons/lease/src/internal/a.ts"], [typeImport("../Lease.ts")]),
   ...forbidden("imports(folders)", [core("node/A")], [typeImport("../transport/../topic/C.ts")]),
 
   // the root imports no folder, except in the files that put the folders together

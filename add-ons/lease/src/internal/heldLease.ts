@@ -2,7 +2,7 @@
 import { monotonicMillis } from "@effect-gossip/core/AddOn"
 import type * as Clock from "effect/Clock"
 import * as DateTime from "effect/DateTime"
-import type { HeldLease } from "../Lease.ts"
+import type { HeldLease } from "../service.ts"
 import type { Holding } from "./store/sessionLeases.ts"
 
 /** Returns the Unix time at which the monotonic clock was 0, in milliseconds. */

@@ -9,7 +9,7 @@ import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import * as Scope from "effect/Scope"
 import { fail, LeaseLayerConflict } from "../errors.ts"
-import type { Lease } from "../Lease.ts"
+import type { Lease } from "../service.ts"
 import type { Settings } from "./store/storeClient.ts"
 
 interface Shared {

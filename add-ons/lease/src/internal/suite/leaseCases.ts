@@ -4,15 +4,15 @@ import { assert } from "@effect/vitest"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import type * as Lease from "../../Lease.ts"
-import type { LeaseError } from "../../Lease.ts"
+import type { LeaseError } from "../../errors.ts"
+import type { HeldLease } from "../../service.ts"
 import { eventually, type LeaseNode } from "./leaseNodes.ts"
 
 const together = { concurrency: "unbounded" } as const
 
 /** Takes the lease `job`, and keeps it until it is lost. */
 const hold = Effect.fnUntraced(function*({ lease, scope }: LeaseNode) {
-  const granted = yield* Deferred.make<Lease.HeldLease>()
+  const granted = yield* Deferred.make<HeldLease>()
   const job = lease.withLease("job", (held) => Effect.andThen(Deferred.succeed(granted, held), Effect.never))
   const fiber = yield* Effect.forkIn(job, scope)
   return { token: (yield* Deferred.await(granted)).token, loss: Effect.flip(Fiber.join(fiber)) }

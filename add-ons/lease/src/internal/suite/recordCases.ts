@@ -7,7 +7,7 @@ import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
-import type { LeaseError } from "../../Lease.ts"
+import type { LeaseError } from "../../errors.ts"
 import { type LeaseStore, maxValueSize } from "../../LeaseStore.ts"
 
 type Store = LeaseStore["Service"]
