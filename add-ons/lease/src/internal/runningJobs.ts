@@ -31,6 +31,8 @@ export class JobCall {
    * This latch is closed while the job runs. The latch is open while the keeper waits for the lease, or releases it.
    */
   readonly idle = Latch.makeUnsafe(true)
+  /** Opens when the signal aborts. */
+  readonly aborted = Latch.makeUnsafe()
   isOverdue = false
   readonly #controller = new AbortController()
   readonly signal: AbortSignal = this.#controller.signal
@@ -50,6 +52,7 @@ export class JobCall {
       // By convention, code recognizes an aborted operation by this name.
       error.name = "AbortError"
       this.#controller.abort(error)
+      this.aborted.openUnsafe()
     })
   }
 
