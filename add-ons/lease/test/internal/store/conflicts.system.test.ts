@@ -77,13 +77,14 @@ describe("a release that loses all conflicts", () => {
 
   it("delays a stop by one lease duration, and then fails its lock", () =>
     simulate(function*(sim, contention) {
-      const caller = yield* sim.on("n0", Effect.forkDetach(Effect.flip(lock(contention))))
+      const caller = yield* sim.on("n0", Effect.forkDetach(Effect.exit(lock(contention))))
       yield* sim.advance("10 seconds")
       const stop = yield* Effect.forkChild(sim.stop("n0"))
       yield* sim.advance(duration + 500)
       const hasStopped = stop.pollUnsafe() !== undefined
       contention.millis = 0
       assert.isTrue(hasStopped)
-      assert.strictEqual((yield* Fiber.join(caller)).reason._tag, "LeaseLost")
+      const error = yield* Effect.orDie(Effect.flip(yield* Fiber.join(caller)))
+      assert.strictEqual(error.reason._tag, "LeaseLost")
     }))
 })
