@@ -19,13 +19,12 @@ const out = path.join(root, "site/build/reference")
 const defaultCategory = "other"
 
 /**
- * The part of `Readiness` that a build needs, the content of opaque services and CRDTs, a type that only words the
- * errors of the compiler, and a few types that only add-ons meet.
+ * The content of opaque services and CRDTs, a type that only words the errors of the compiler, and a few types that only
+ * add-ons meet.
  */
 const unlisted = [
   "map/model.ts:Inner",
   "map/model.ts:ValueReads",
-  "applicationBuild.ts:Conditions",
   "presenceLists.ts:Running",
   "dotStore.ts:Entry",
   "dotMap.ts:Child",

@@ -1,12 +1,12 @@
 /** Decides from the status documents whether a node can speak for its cluster. */
-import { separations } from "@effect-gossip/core/internal"
+import { isStartCondition, separations } from "@effect-gossip/core/internal"
 import * as Overview from "@effect-gossip/core/Overview"
 import type * as Status from "@effect-gossip/core/Status"
 import { isLive } from "../memberStatus.ts"
 
 /** Whether a node neither starts nor stops. Only then are its open maps all of its maps. */
 export const isServing = ({ isStopping, notReady }: Status.Document): boolean =>
-  !isStopping && !notReady.some(({ name }) => name === "started" || name === "joined")
+  !isStopping && !notReady.some(isStartCondition)
 
 const sees = ({ members, omitted }: Status.Document, other: Status.Document): boolean => {
   const member = members.find(({ address, name }) => name === other.name && address === other.address)

@@ -3,12 +3,12 @@
  * node warns if the application opens data after that answer, because the deploy has not waited for that data.
  */
 import * as Effect from "effect/Effect"
-import { started } from "../../internal/application/applicationBuild.ts"
+import { startConditions } from "../../internal/application/startPhase.ts"
 import type { LocalNode } from "../../node/LocalNode.ts"
 import type * as Readiness from "../../node/Readiness.ts"
 
 const unknownStart: Readiness.Missing = {
-  name: started.name,
+  name: startConditions.build,
   reason: "the node cannot tell when the application has built its layers. "
     + "Provide the node with `Gossip.provideNode` instead of `Layer.provide`"
 }
