@@ -65,7 +65,7 @@ export const checkDockerfile = Effect.fnUntraced(function*(project: string) {
   yield* checkDoctor(image, ["image"])
 }, Effect.scoped)
 
-/** Leaves out the option that defines `require`. Both the node and `doctor` must then name the remedy. */
+/** Leaves out the option that defines `require`. `doctor` then still works, and both the node and `forget` name the remedy. */
 export const checkWithoutRequire = Effect.fnUntraced(function*(project: string) {
   const remedy = /this bundle lacks `require`.*--banner:js/isu
   const launch = yield* bundle(project, recipe.replace(/--banner:js=".*"/u, ""))
@@ -76,7 +76,8 @@ export const checkWithoutRequire = Effect.fnUntraced(function*(project: string) 
 
   const withoutPort = yield* launch({})
   yield* withoutPort.wrote(/bundled says: /u)
-  const doctor = yield* npx(project, "doctor", "--timeout", "30")
-  yield* doctor.wrote(remedy)
+  yield* checkDoctor(project, ["bundled"])
+  const forget = yield* npx(project, "forget", "gone", "--timeout", "30")
+  yield* forget.wrote(remedy)
   yield* withoutPort.wrote(remedy)
 }, Effect.scoped)

@@ -17,7 +17,6 @@ import { localNodes, type Source, type Target } from "./targets.ts"
 /** The status document of a target, with the times of the request and the answer. */
 export interface Answer extends Overview.Report {
   readonly target: Target
-  readonly usedDataRoute: boolean
 }
 
 /** Maximum number of requests that run at the same time. */
@@ -48,12 +47,12 @@ const withoutStoppedNodes = Effect.fnUntraced(function*(failures: ReadonlyArray<
 })
 
 /** Asks each target for its status document. Fails if no target answers. */
-export const askAll = Effect.fnUntraced(function*({ prefersDataRoute, targets, timeout }: Source) {
-  const request = { path: "/status", prefersDataRoute, answer: Status.Document, timeout }
+export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) {
+  const request = { path: "/status", answer: Status.Document, timeout }
   const ask = Effect.fnUntraced(function*(target: Target) {
     const askedAt = yield* Clock.currentTimeMillis
-    const response = yield* fetchBody(target, request)
-    return { ...response, askedAt, receivedAt: yield* Clock.currentTimeMillis }
+    const body = yield* fetchBody(target, request)
+    return { body, askedAt, receivedAt: yield* Clock.currentTimeMillis }
   })
   const received = yield* Effect.forEach(
     yield* targets,
@@ -65,8 +64,8 @@ export const askAll = Effect.fnUntraced(function*({ prefersDataRoute, targets, t
   const failures: Array<FailedTarget> = []
   for (const { response, target } of received) {
     const result = yield* Effect.fromResult(response).pipe(
-      Effect.flatMap(({ body, ...rest }) =>
-        Effect.map(decodeBody(target, request, body), (document): Answer => ({ target, ...rest, document }))
+      Effect.flatMap(({ body, ...times }) =>
+        Effect.map(decodeBody(target, request, body), (document): Answer => ({ target, ...times, document }))
       ),
       Effect.result
     )
@@ -134,11 +133,10 @@ const withNames = (unresponsive: ReadonlyArray<FailedTarget>, reports: ReadonlyA
 const askThroughRelay = (
   relay: Answer,
   missing: ReadonlyArray<{ readonly name: string }>,
-  { prefersDataRoute, timeout }: Source
+  { timeout }: Source
 ) => {
   const request = {
     path: "/overview",
-    prefersDataRoute,
     answer: Overview.Document,
     timeout: timeout + relayTimeout,
     maxMebibytes: maxRelayMebibytes

@@ -42,8 +42,6 @@ export interface Request<A> {
   /** Default: GET. */
   readonly method?: "POST"
   readonly path: string
-  /** Whether to ask for the same answer below `/data` first. A node of an older release lacks that route. */
-  readonly prefersDataRoute?: boolean | undefined
   readonly answer: Schema.Codec<A, unknown>
   /** In milliseconds. */
   readonly timeout: number
@@ -98,7 +96,7 @@ export const open = (
     { interruptible: true }
   )
 
-const exchangeOnce = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
+const exchange = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
   const { maxMebibytes = 4 } = request
   const response = yield* open(target, request)
   const chunks: Array<Buffer> = []
@@ -117,24 +115,16 @@ const exchangeOnce = Effect.fnUntraced(function*(target: Target, request: Reques
   return { status: response.statusCode!, body: `${Buffer.concat(chunks)}` }
 }, Effect.scoped)
 
-const exchange = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
-  if (request.prefersDataRoute) {
-    const response = yield* exchangeOnce(target, { ...request, path: `/data${request.path}` })
-    if (response.status !== statusCodes.notFound) return { ...response, usedDataRoute: true }
-  }
-  return { ...yield* exchangeOnce(target, request), usedDataRoute: false }
-})
-
 /**
  * Returns the body of a successful answer. The function follows no redirect, so the token reaches only the given host.
  */
 export const fetchBody = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
   const problem = `it has not answered within ${request.timeout / 1000} s`
-  const { body, status, usedDataRoute } = yield* Effect.timeoutOrElse(exchange(target, request), {
+  const { body, status } = yield* Effect.timeoutOrElse(exchange(target, request), {
     duration: request.timeout,
     orElse: () => Effect.fail(new RequestError({ target: target.name, problem, isTimeout: true }))
   })
-  if (status < statusCodes.firstRedirect) return { body, usedDataRoute }
+  if (status < statusCodes.firstRedirect) return body
   const explanation = body.slice(0, maxExplanationLength).trim()
   return yield* new RequestError({
     target: target.name,
@@ -154,7 +144,7 @@ export const decodeBody = <A>(target: Target, { answer }: Request<A>, body: stri
   )
 
 export const send = <A>(target: Target, request: Request<A>): Effect.Effect<A, RequestError> =>
-  Effect.flatMap(fetchBody(target, request), ({ body }) => decodeBody(target, request, body))
+  Effect.flatMap(fetchBody(target, request), (body) => decodeBody(target, request, body))
 
 const remedyOf = ({ body, isTimeout, status }: RequestError): string => {
   if (status === statusCodes.unauthorized) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."

@@ -49,12 +49,12 @@ const sendJson = <R>(
   read: Effect.Effect<object, never, R>
 ): Effect.Effect<void, never, R> =>
   Effect.map(read, (json) => {
-    response.end(JSON.stringify(json))
+    response.setHeader("content-type", "application/json").end(JSON.stringify(json))
   })
 
 /**
- * Returns the effect that answers a request, if the request is for one of these routes. `/data/status` and `/data/overview`
- * repeat two routes of `GossipHttp`, whose first use pauses the node while it loads Effect's HTTP modules.
+ * Returns the effect that answers a request, if the request is for one of these routes. `/status` and `/overview`
+ * are answered here, because the first use of `GossipHttp` pauses the node while it loads Effect's HTTP modules.
  */
 export const route = (
   incoming: Http.IncomingMessage,
@@ -63,9 +63,9 @@ export const route = (
   switch (`${incoming.method} ${incoming.url}`) {
     case "POST /data":
       return answerRequest(incoming, response)
-    case "GET /data/status":
+    case "GET /status":
       return sendJson(response, Status.use(({ get }) => get))
-    case "GET /data/overview":
+    case "GET /overview":
       return sendJson(response, Overview.use(({ get }) => get))
     default:
       return undefined

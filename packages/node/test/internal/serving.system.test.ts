@@ -5,6 +5,7 @@ import { Effect, Layer, Schema } from "effect"
 import * as Fs from "node:fs"
 import * as Http from "node:http"
 import * as Path from "node:path"
+import { json } from "node:stream/consumers"
 import { runSync } from "../../../../tests/support/processes.ts"
 import { freePort } from "../../../../tests/support/servers/freePort.ts"
 import { logTo } from "../../../core/test/support/logs.ts"
@@ -38,6 +39,18 @@ describe("the local socket", () => {
       assert.strictEqual(Fs.statSync(folder).mode & 0o777, 0o700)
       yield* stop
       assert.isEmpty(Fs.readdirSync(folder))
+    }))
+
+  it.live("serves the status as JSON with its version, on one route", () =>
+    Effect.gen(function*() {
+      const { socketPath } = yield* listed(yield* temporaryDirectory)
+      const response = yield* Effect.callback<Http.IncomingMessage>((resume) => {
+        Http.get({ socketPath, path: "/status" }, (response) => resume(Effect.succeed(response)))
+      })
+      assert.strictEqual(response.headers["content-type"], "application/json")
+      assert.include(yield* Effect.promise(() => json(response)), { version: 1, name: "a" })
+      // The command of 0.3.0 asks here first, and goes on to `/status` only after a 404.
+      assert.strictEqual(yield* statusOf({ socketPath, path: "/data/status" }), 404)
     }))
 
   it.live("moves to another folder if the path is too long, or cannot be written", () =>

@@ -4,11 +4,10 @@ import { type Cluster, type LocalNode, nodeWith } from "../../../src/internal/da
 
 const node = (name: string, startedAt: number, isSynced: boolean): LocalNode => {
   const copies = new Map([["Users", { name: "Users", kind: "Map", isSynced, keys: 0 }]])
-  const document = { startedAt, notReady: [] } as unknown as LocalNode["document"]
+  const document = { startedAt, notReady: [], isStopping: false } as unknown as LocalNode["document"]
   return {
     name,
     target: { _tag: "Unresolved", name },
-    release: "Current",
     timeout: 1000,
     copies,
     isComplete: true,
@@ -22,12 +21,12 @@ it("chooses the synced node that has started last, because an upgrade begins wit
 })
 
 it("prefers a node of this release to a newer process of an older one", () => {
-  const localNodes = [
-    { ...node("oldest", 3, true), release: "WithoutRequests" },
-    { ...node("older", 2, true), release: "WithOlderRequests" },
-    node("current", 1, true)
-  ]
-  const choose = (count: number): string =>
-    Effect.runSync(nodeWith({ localNodes: localNodes.slice(0, count) } as unknown as Cluster, "Users")).name
-  expect([choose(3), choose(2)]).toEqual(["current", "older"])
+  const localNodes = [{ ...node("older", 2, true), document: { startedAt: 2, notReady: [] } }, node("current", 1, true)]
+  expect(Effect.runSync(nodeWith({ localNodes } as unknown as Cluster, "Users")).name).toBe("current")
+})
+
+it("does not call a map missing if a node has not listed all its maps", () => {
+  const cluster = { localNodes: [{ ...node("large", 1, true), isComplete: false }] }
+  const failure = Effect.runSync(Effect.flip(nodeWith(cluster as unknown as Cluster, "Orders")))
+  expect(failure.error).toContain("cannot list all maps and CRDTs of large")
 })
