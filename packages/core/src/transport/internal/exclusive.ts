@@ -10,22 +10,16 @@ interface Waiting<A, E> {
  * Stores only one value at a time, for example the handler of a transport. Other values wait for their turn.
  * {@link Exclusive.close} makes all waiting callers fail.
  */
-export class Exclusive<A, E> {
-  readonly #closed: Effect.Effect<never, E>
+export class Exclusive<A, E = never> {
   readonly #waiting = new Set<Waiting<A, E>>()
-  #isClosed = false
+  #closed: Effect.Effect<never, E> | undefined
   /** The current value. */
   current: A | undefined
-
-  /** @param closed fails with the error that callers get after {@link close} */
-  constructor(closed: Effect.Effect<never, E>) {
-    this.#closed = closed
-  }
 
   /** Waits until no other value is held, and then holds `value` until the scope closes. */
   hold(value: A): Effect.Effect<void, E, Scope.Scope> {
     const acquire = Effect.callback<void, E>((resume) => {
-      if (this.#isClosed) return resume(this.#closed)
+      if (this.#closed !== undefined) return resume(this.#closed)
       const waiting = { value, resume }
       this.#waiting.add(waiting)
       this.#next()
@@ -46,11 +40,11 @@ export class Exclusive<A, E> {
     first.resume(Effect.void)
   }
 
-  /** Removes the value. Pending and future calls to {@link hold} fail. */
-  close(): void {
-    this.#isClosed = true
+  /** Removes the value. Pending and future calls to {@link hold} fail with `closed`. */
+  close(closed: Effect.Effect<never, E>): void {
+    this.#closed = closed
     this.current = undefined
-    for (const { resume } of this.#waiting) resume(this.#closed)
+    for (const { resume } of this.#waiting) resume(closed)
     this.#waiting.clear()
   }
 }
