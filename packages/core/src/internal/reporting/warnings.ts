@@ -1,11 +1,11 @@
-/** Logs warnings with a rate limit. */
+/** Limits the rate of log lines that can repeat. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { RecentMap } from "../collections/recentMap.ts"
 import { monotonicMillis } from "../time/monotonicTime.ts"
+import { RateLimit } from "../time/rateLimit.ts"
 
-/** Milliseconds between two warnings about the same subject. */
-const interval = 60_000
+const perMinute = (lines: number): RateLimit => new RateLimit({ limit: lines, period: 60_000, maxKeys: 1 })
 
 /** Maximum number of subjects whose last warning is remembered. */
 const maxSubjects = 256
@@ -18,12 +18,31 @@ export const makeWarn = Effect.fnUntraced(
   function*(annotations: Record<string, unknown>, log: (text: string) => Effect.Effect<void> = Effect.logWarning) {
     const clock = yield* Clock.Clock
     const fork = Effect.runForkWith(yield* Effect.context<never>())
-    const warnedAt = new RecentMap<string, number>(maxSubjects)
+    const limits = new RecentMap<string, RateLimit>(maxSubjects)
     return (subject: string, text: string): void => {
-      const now = monotonicMillis(clock)
-      if (now < (warnedAt.get(subject) ?? -Infinity) + interval) return
-      warnedAt.set(subject, now)
+      const limit = limits.get(subject) ?? perMinute(1)
+      if (!limit.take(subject, 1, monotonicMillis(clock))) return
+      limits.set(subject, limit)
       fork(Effect.annotateLogs(log(text), annotations))
     }
   }
 )
+
+/**
+ * Returns a function that runs at most 10 logging effects per minute, so that one failure does not hide a different one.
+ * It skips the others. The next line that is logged has the annotation `skippedLines`, which says how many were skipped.
+ */
+export const makeLogLimit = (): (log: Effect.Effect<void>) => Effect.Effect<void> => {
+  const limit = perMinute(10)
+  let skipped = 0
+  return (log) =>
+    Clock.clockWith((clock) => {
+      if (!limit.take("lines", 1, monotonicMillis(clock))) {
+        skipped++
+        return Effect.void
+      }
+      const skippedLines = skipped
+      skipped = 0
+      return skippedLines === 0 ? log : Effect.annotateLogs(log, { skippedLines })
+    })
+}

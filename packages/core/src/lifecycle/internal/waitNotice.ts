@@ -5,6 +5,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { monotonicMillis } from "../../internal/time/monotonicTime.ts"
+import { RateLimit } from "../../internal/time/rateLimit.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import type { Handoff } from "../Lifecycle.ts"
 import type { Exchange } from "./handoff.ts"
@@ -27,7 +28,8 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
   const clock = yield* Clock.Clock
   /** The member to which each running transfer goes. */
   const receivers = new Map<Handoff, string>()
-  let loggedAt: number | undefined
+  // A stop runs several handoffs, which must not each repeat the line.
+  const limit = new RateLimit({ limit: 1, period: leaveTimeout, maxKeys: 1 })
 
   const logIfUnanswered = Effect.fnUntraced(function*(handoff: Handoff, candidates: Iterable<string>) {
     // During a transfer, the node asks no other member, so it is normal that it hears none of them.
@@ -35,11 +37,7 @@ export const makeWaitNotice = Effect.fnUntraced(function*(leaveTimeout: number) 
     if (receiver !== undefined && node.isResponsive(receiver)) return
     const awaited = receiver === undefined ? [...candidates] : [receiver]
     const unheard = awaited.filter((id) => node.timeSinceContact(id) >= noticeDelay)
-    // A stop runs several handoffs. Log only once per `leaveTimeout`, so that they do not repeat the line.
-    const now = monotonicMillis(clock)
-    const isLogged = loggedAt !== undefined && now - loggedAt < leaveTimeout
-    if (unheard.length === 0 || isLogged) return
-    loggedAt = now
+    if (unheard.length === 0 || !limit.take("notice", 1, monotonicMillis(clock))) return
     yield* Effect.logInfo(describeWait(unheard, leaveTimeout))
   })
 
