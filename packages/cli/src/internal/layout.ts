@@ -1,6 +1,7 @@
 /**
  * Formats text for a terminal: colours, wrapping, tables and units. The text must already be escaped by `escape.ts`.
  */
+import { Durations } from "@effect-gossip/core/internal"
 import { displayWidth } from "effect/cli/CliOutput"
 import { styleText } from "node:util"
 
@@ -78,12 +79,7 @@ export const table = (
   return all.map((row) => row.map((cell, column) => padEnd(cell, widths[column]!)).join("  ").trimEnd())
 }
 
-const units = [
-  { unit: "d", size: 86_400_000 },
-  { unit: "h", size: 3_600_000 },
-  { unit: "min", size: 60_000 },
-  { unit: "s", size: 1000 }
-]
+const units = ["d", "h", "min", "s"].map((unit) => ({ unit, size: Durations.millisOfUnit(unit)! }))
 
 /** Uses the largest unit that fits twice. For example, 90,000 gives `90 s`, and 120,000 gives `2 min`. */
 export const duration = (millis: number): string => {

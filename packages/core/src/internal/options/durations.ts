@@ -8,16 +8,25 @@ import * as Result from "effect/Result"
 import { shorten } from "../encoding/valueCodec.ts"
 import { describeValue } from "./hideSecrets.ts"
 
-const units: ReadonlyArray<string> = [
-  "weeks",
-  "days",
-  "hours",
-  "minutes",
-  "seconds",
-  "milliseconds",
-  "microseconds",
-  "nanoseconds"
-] satisfies ReadonlyArray<keyof Duration.DurationObject>
+/** Each unit of a `Duration.DurationObject`, with its spellings in a text such as `1h 30m`. */
+const spellings: Record<keyof Duration.DurationObject, ReadonlyArray<string>> = {
+  weeks: ["w", "week", "weeks"],
+  days: ["d", "day", "days"],
+  hours: ["h", "hr", "hrs", "hour", "hours"],
+  minutes: ["m", "min", "mins", "minute", "minutes"],
+  seconds: ["s", "sec", "secs", "second", "seconds"],
+  milliseconds: ["ms", "msec", "msecs", "milli", "millis", "millisecond", "milliseconds"],
+  microseconds: [],
+  nanoseconds: []
+}
+
+const units: ReadonlyArray<string> = Object.keys(spellings)
+
+/** Returns the length of a unit such as `min`, or `undefined` if no unit has this spelling. */
+export const millisOfUnit = (spelling: string): number | undefined => {
+  const unit = Object.entries(spellings).find(([, all]) => all.includes(spelling))?.[0]
+  return unit === undefined ? undefined : Duration.toMillis({ [unit]: 1 })
+}
 
 /** The sum is `NaN` if an amount is, and also for infinities with opposite signs. */
 const findBadAmount = (amounts: ReadonlyArray<unknown>): string | undefined =>
