@@ -31,6 +31,7 @@
  */
 import { setUint32, uint32At } from "../../internal/encoding/bytes.ts"
 import { describeReadable, isReadable, magic, wireVersion } from "../../internal/encoding/formatVersion.ts"
+import type { Explanation } from "../../internal/errors/remedy.ts"
 import { fnv1a, mixWords } from "../../internal/numbers/hash.ts"
 import type { Peer } from "../Protocol.ts"
 
@@ -177,9 +178,10 @@ export const versionOf = (frame: Uint8Array): number => frame[1]!
 /**
  * Returns a message that explains a protocol version mismatch and says which node to upgrade.
  */
-export const describeForeignVersion = (version: number): string =>
-  `it speaks version ${version} of the gossip protocol, and this node reads ${describeReadable(wireVersion)}. ` +
-  `Upgrade ${version > wireVersion.newest ? "this node" : "the other node"}, one release after the other`
+export const describeForeignVersion = (version: number): Explanation => ({
+  cause: `it speaks version ${version} of the gossip protocol, and this node reads ${describeReadable(wireVersion)}`,
+  remedy: `Upgrade ${version > wireVersion.newest ? "this node" : "the other node"}, one release after the other`
+})
 
 /** Returns the destination in the header. */
 export const destinationOf = (frame: Uint8Array): number => uint32At(frame, destinationAt)

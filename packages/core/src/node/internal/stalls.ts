@@ -79,7 +79,7 @@ export class Stalls {
       // short stall does not suppress the warning about a much longer one.
       `stall ${Math.clz32(total)}`,
       `this process stood still for ${time}: its event loop has stalled, so members may declare it dead. ${remedy}`,
-      { kind: "Stalled", isActive: () => this.#recent().total >= maxTotal }
+      { kind: "Stalled", remedy, isActive: () => this.#recent().total >= maxTotal }
     )
   }
 

@@ -54,11 +54,11 @@ export class UndecodableMessages {
     if (series.count < minMessages || now - series.firstAt < minDuration) return
 
     const messages = protocol === undefined ? "messages" : `messages of the protocol "${protocol}"`
+    const remedy = "Run the same release of effect-gossip and of your application on both nodes"
     this.#warn(
       `undecodable messages of ${member}`,
-      `the member ${member} keeps sending ${messages} that ${this.#self} cannot decode. ` +
-        "Run the same release of effect-gossip and of your application on both nodes",
-      { kind: "UndecodableMessages", nodes: [member] }
+      `the member ${member} keeps sending ${messages} that ${this.#self} cannot decode. ${remedy}`,
+      { kind: "UndecodableMessages", nodes: [member], remedy }
     )
   }
 }
