@@ -126,8 +126,7 @@ export const make = <A extends Resident>({ limit, onReached }: EntityLimit) => {
 
   /** Holds an entity until `release`. The hold uses `loader` whenever it finds the entity unloaded. */
   const hold = <R>(key: string, loader: Loader<A, R>): Hold<A> => {
-    const entry = entries.get(key) ?? { holders: 0, users: 0 }
-    entries.set(key, entry)
+    const entry = entries.getOrInsert(key, { holders: 0, users: 0 })
     entry.holders++
     let isHeld = true
     return {

@@ -68,8 +68,7 @@ class Retirements {
 
   /** Returns a latch that `check` opens when the entities of the shard have retired. */
   watch(shard: ShardId): Latch.Latch {
-    const entry = this.#watched.get(String(shard)) ?? { shard, latch: Latch.makeUnsafe() }
-    this.#watched.set(String(shard), entry)
+    const entry = this.#watched.getOrInsertComputed(String(shard), () => ({ shard, latch: Latch.makeUnsafe() }))
     return entry.latch
   }
 

@@ -90,8 +90,7 @@ export class EntityCapacity
        */
       const take = (address: EntityAddress) => {
         const key = addressKey(address)
-        const place = places.get(key) ?? { address, holders: 0 }
-        places.set(key, place)
+        const place = places.getOrInsert(key, { address, holders: 0 })
         place.holders++
         return Effect.sync(() => {
           place.holders--

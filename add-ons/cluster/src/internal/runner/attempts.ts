@@ -157,8 +157,7 @@ const makePauseIfRefused = (clock: Clock) => {
   return <E extends { readonly _tag: string }>(message: object, sent: Effect.Effect<void, E>) =>
     Effect.tapError(sent, ({ _tag }) => {
       if (_tag !== "EntityNotAssignedToRunner") return Effect.void
-      const since = refusedAt.get(message) ?? monotonicMillis(clock)
-      refusedAt.set(message, since)
+      const since = refusedAt.getOrInsertComputed(message, () => monotonicMillis(clock))
       const pause = Math.min(maxPause, Math.floor((monotonicMillis(clock) - since) / 10))
       return pause > 0 ? Effect.sleep(pause) : Effect.void
     })

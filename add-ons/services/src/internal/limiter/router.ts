@@ -125,8 +125,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     const time = now()
     const answers = recent.reserve(trip.id, batch.length)
     for (const { check, complete, index } of batch) {
-      const answer = answers.get(index) ?? counts.consume(check, time)
-      answers.set(index, answer)
+      const answer = answers.getOrInsertComputed(index, () => counts.consume(check, time))
       complete(answer)
     }
   }

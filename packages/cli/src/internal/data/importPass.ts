@@ -147,8 +147,7 @@ export const runPass = Effect.fnUntraced(function*(
         pass.skipped.add(name)
         continue
       }
-      const batch = batches.get(name) ?? { name, isBackup, lines: [], numbers: [], length: 0 }
-      batches.set(name, batch)
+      const batch = batches.getOrInsert(name, { name, isBackup, lines: [], numbers: [], length: 0 })
       batch.lines.push(line.success)
       batch.numbers.push(number)
       batch.length += length

@@ -30,4 +30,14 @@ export class RecentMap<K, V> extends Map<K, V> {
     }
     return super.set(key, value)
   }
+
+  // The inherited forms of these two methods would bypass `set`, and with it the maximum size.
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value)
+  }
+
+  override getOrInsertComputed(key: K, compute: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, compute(key))
+    return this.get(key)!
+  }
 }

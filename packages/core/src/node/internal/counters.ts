@@ -41,33 +41,20 @@ export class Counters {
   /** Counts a message. */
   message(kind: string, direction: "in" | "out"): void {
     const cells = this.#messages[direction]
-    let cell = cells.get(kind)
-    if (cell === undefined) {
-      cell = this.#register(GossipMetrics.messages, { kind, direction })
-      cells.set(kind, cell)
-    }
+    const cell = cells.getOrInsertComputed(kind, () => this.#register(GossipMetrics.messages, { kind, direction }))
     cell.count++
   }
 
   /** Counts a dropped message. */
   drop(reason: string): void {
-    let cell = this.#drops.get(reason)
-    if (cell === undefined) {
-      cell = this.cell(GossipMetrics.drops, { reason })
-      this.#drops.set(reason, cell)
-    }
+    const cell = this.#drops.getOrInsertComputed(reason, () => this.cell(GossipMetrics.drops, { reason }))
     cell.count++
   }
 
   /** Returns the value of the counter with these attributes. All users of the counter share it. */
   cell(metric: Metric.Counter<number>, attributes: Attributes): Cell {
     const key = `${metric.id} ${Object.entries(attributes).sort().join(" ")}`
-    let cell = this.#cells.get(key)
-    if (cell === undefined) {
-      cell = this.#register(metric, attributes)
-      this.#cells.set(key, cell)
-    }
-    return cell
+    return this.#cells.getOrInsertComputed(key, () => this.#register(metric, attributes))
   }
 
   /** Registers a gauge that reads its value when metrics are exported. */

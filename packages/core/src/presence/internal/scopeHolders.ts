@@ -16,8 +16,7 @@ export class ScopeHolders {
 
   /** Makes the scope the newest holder of a key. After `Added`, the caller must `release` the key when the scope closes. */
   hold(scope: Scope.Scope, key: string, value: string): "Added" | "Replaced" {
-    const releases = this.#releases.get(scope) ?? new Map<string, () => void>()
-    this.#releases.set(scope, releases)
+    const releases = this.#releases.getOrInsertComputed(scope, () => new Map<string, () => void>())
     const releaseFormer = releases.get(key)
     // Add the new holder first, so that the entry does not end in between.
     releases.set(key, this.#own.track(key, value))

@@ -24,3 +24,12 @@ describe("RecentMap", () => {
     }
   })
 })
+
+it("keeps its maximum size if keys are inserted only where they are absent", () => {
+  const map = new RecentMap<string, number>(2)
+  const values = [map.getOrInsert("a", 1), map.getOrInsert("a", 2), map.getOrInsertComputed("b", () => 3)]
+  map.getOrInsert("c", 4)
+  map.getOrInsertComputed("d", () => 5)
+  assert.deepStrictEqual(values, [1, 1, 3])
+  assert.deepStrictEqual([...map.keys()], ["c", "d"])
+})

@@ -90,12 +90,7 @@ export class Endpoints {
   }
 
   getOrMake(address: Address): Endpoint {
-    let endpoint = this.#endpoints.get(address)
-    if (endpoint === undefined) {
-      endpoint = new Endpoint(this.#seed, address)
-      this.#endpoints.set(address, endpoint)
-    }
-    return endpoint
+    return this.#endpoints.getOrInsertComputed(address, () => new Endpoint(this.#seed, address))
   }
 
   /** Returns a random one of the addresses that have used the network. Its machine may have lost power since. */

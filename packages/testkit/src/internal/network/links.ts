@@ -118,11 +118,7 @@ export class Links {
 
   get(from: Address, to: Address): CompiledLink {
     if (this.#common !== undefined) return this.#common
-    let links = this.#resolved.get(from)
-    if (links === undefined) {
-      links = new Map()
-      this.#resolved.set(from, links)
-    }
+    const links = this.#resolved.getOrInsertComputed(from, () => new Map())
     const known = links.get(to)
     if (known !== undefined) return known
     const link = this.#combine((setting) => LinkSet.includes(setting.links, from, to))

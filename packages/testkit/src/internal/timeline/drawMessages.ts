@@ -183,8 +183,7 @@ export const drawMessages = (layout: Layout): { messages: Array<Shape>; arrowLab
     const { arrow, isRelated } = visible
     const style = styleOf(visible, detail)
     const segment = segmentOf(layout, arrow)
-    const batch = batches.get(style.key) ?? { ...style, lines: [], heads: [] }
-    batches.set(style.key, batch)
+    const batch = batches.getOrInsert(style.key, { ...style, lines: [], heads: [] })
     batch.lines.push(...clip(layout, segment))
     if (!isRelated) {
       if (arrow.delivery === "Lost") faintCrosses.push(...crossOf(segment))

@@ -199,9 +199,7 @@ export class Traffic {
   }
 
   #getOrAddConnection(id: number, opening: Departure): Connection {
-    const connection = this.#connections.get(id) ?? { opening, undelivered: [], isUsed: false }
-    this.#connections.set(id, connection)
-    return connection
+    return this.#connections.getOrInsert(id, { opening, undelivered: [], isUsed: false })
   }
 
   /** Adds the arrow of a datagram. Later calls for the same datagram add its duplicates. */

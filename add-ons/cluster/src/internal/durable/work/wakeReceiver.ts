@@ -76,8 +76,7 @@ export const makeWake = Effect.fnUntraced(function*(
       if (!sharding.hasShardId(shard)) return Effect.void
       // The receiver needs an id that belongs to this shard, and any such id will do. So it gets the id of the first
       // entity that is woken in the shard.
-      const receiver = receivers.get(shard) ?? clientOf(id)
-      receivers.set(shard, receiver)
+      const receiver = receivers.getOrInsertComputed(shard, () => clientOf(id))
       return receiver[Wake._tag]({ key })
     })
 })

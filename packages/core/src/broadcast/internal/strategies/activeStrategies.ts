@@ -48,12 +48,7 @@ export class ActiveStrategies {
   }
 
   activate(strategy: Strategy): ActiveStrategy {
-    let active = this.#active.get(strategy)
-    if (active === undefined) {
-      active = new ActiveStrategy(strategy, this.#environment, this.#lazyPush)
-      this.#active.set(strategy, active)
-    }
-    return active
+    return this.#active.getOrInsertComputed(strategy, () => new ActiveStrategy(strategy, this.#environment, this.#lazyPush))
   }
 
   /**

@@ -40,11 +40,7 @@ export class SilentPeers {
   }
 
   onPush(to: Address, rumor: Rumor, round: number): void {
-    let pushes = this.#peers.get(to)
-    if (pushes === undefined) {
-      pushes = new IdMap<Push>(new RecentMap(this.#maxRumors))
-      this.#peers.set(to, pushes)
-    }
+    const pushes = this.#peers.getOrInsertComputed(to, () => new IdMap<Push>(new RecentMap(this.#maxRumors)))
     if (!pushes.has(rumor.id)) pushes.set(rumor.id, { rumor, round, repeats: 0 })
   }
 

@@ -40,11 +40,7 @@ export class FailureReports {
   add(subject: Entry, by: Entry, incarnation: number): void {
     const { settings, state: { context, now } } = this.#bus
     if (!votes(by.state) || subject === by) return
-    let reports = this.#reports.get(subject)
-    if (reports === undefined) {
-      reports = new Map()
-      this.#reports.set(subject, reports)
-    }
+    const reports = this.#reports.getOrInsertComputed(subject, () => new Map())
     if (!reports.has(by)) {
       if (this.#count >= reportsPerMember * settings.maxMembers) return context.drop("ReportsFull")
       this.#count++

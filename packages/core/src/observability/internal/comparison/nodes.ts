@@ -1,5 +1,4 @@
 /** Helpers for the comparison of status documents. */
-import { addToGroup } from "../../../internal/collections/addToGroup.ts"
 import type * as Status from "../../../node/Status.ts"
 
 export type Documents = ReadonlyArray<Status.Document>
@@ -41,11 +40,9 @@ export const list = (names: ReadonlyArray<string>): string => {
 export const subject = (names: ReadonlyArray<string>, singular: string, plural: string): string =>
   `${list(names)} ${names.length === 1 ? singular : plural}`
 
-export const groupBy = <A>(items: Iterable<A>, keyOf: (item: A) => string): Array<Array<A>> => {
-  const groups = new Map<string, Array<A>>()
-  for (const item of items) addToGroup(groups, keyOf(item), item)
-  return [...groups.values()]
-}
+export const groupBy = <A>(items: Iterable<A>, keyOf: (item: A) => string): Array<Array<A>> => [
+  ...Map.groupBy(items, keyOf).values()
+]
 
 /**
  * Returns the nodes that probably cause the given broken links. For each link, this is the end that has more broken

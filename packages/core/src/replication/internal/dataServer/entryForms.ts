@@ -53,7 +53,7 @@ export const makeForm = (inner: InnerFormat | undefined): Form => {
       const value = fromJson(json)
       if (inner !== undefined) return Result.succeed(Cbor.encode(inner.encode(value)))
       const bytes = Cbor.encode(value)
-      return textsIn(value).some(({ text }) => /\p{Surrogate}/u.test(text))
+      return textsIn(value).some(({ text }) => !text.isWellFormed())
         ? Result.fail("a string has half of a surrogate pair, which UTF-8 cannot hold. Write whole characters")
         : Result.succeed(bytes)
     })
