@@ -104,6 +104,30 @@ describe("events", () => {
     assert.deepStrictEqual(events.map(({ at, observers }) => [at, observers.size]), [[now - 700, 2]])
   })
 
+  describe("of a node that has returned", () => {
+    const joined = (node: string, at: number) => ({ at, kind: "Joined", node, message: `${node} joined` })
+    const returned = (...events: ReadonlyArray<ReturnType<typeof joined>>) =>
+      report("c", 0, { startedAt: now - 60_000, events })
+    const messagesOf = (...reports: ReadonlyArray<Overview.Report>) =>
+      eventsOf(after(overviewOf(...reports))).map(({ message }) => message).toReversed()
+
+    it("do not say that the running members have joined, however late it finds them", () => {
+      const a = report("a", 0, { events: [died(now - 70_000), joined("c", now - 59_000)] })
+      const c = returned(joined("a", now - 59_000), joined("b", now - 20_000))
+      assert.deepStrictEqual(messagesOf(a, report("b", 0), c), ["c died", "c joined"])
+    })
+
+    it("do not say so after such a member has restarted either, but show its restart", () => {
+      const c = returned(joined("a", now - 59_000), joined("a", now - 1000))
+      assert.deepStrictEqual(messagesOf(report("a", 0, { startedAt: now - 2000 }), c), ["a joined"])
+    })
+
+    it("show a member that has started later", () => {
+      const c = returned(joined("d", now - 58_000), joined("script", now - 5000))
+      assert.deepStrictEqual(messagesOf(report("d", 0, { startedAt: now - 59_000 }), c), ["d joined", "script joined"])
+    })
+  })
+
   it("shows each repetition at one node", () => {
     assert.lengthOf(eventsOf(after(overviewOf(report("a", 0, { events: [died(now - 9), died(now - 5)] })))), 2)
   })
@@ -195,10 +219,10 @@ describe("durable entities", () => {
     assert.deepStrictEqual([commitRate, commitTime], [undefined, (112 + 320) / (16 + 12)])
   })
 
-  it("keeps the last commit time while nothing is committed", () => {
+  it("keeps the last commit time while nothing is committed, but leaves a gap in its chart", () => {
     const history = after(first, later(2), later(3))
     assert.strictEqual(summaryOf(history, ["Cart"]).commitTime, 4)
-    assert.deepStrictEqual(commitTimesOf(history, ["Cart"]).map(({ millis }) => millis), [4])
+    assert.deepStrictEqual(commitTimesOf(history, ["Cart"]).map(({ value }) => value), [4, null])
   })
 })
 

@@ -28,6 +28,13 @@ const minTimeSpan = 20_000
 
 const dashes = [[], [5, 4], [1.5, 3]]
 
+/** Returns the indexes of the values between two gaps. They get a point, because they have no line. */
+const findIsolated: uPlot.Series.Points.Filter = ({ data }, series) => {
+  const values = Array.from(data[series] ?? [])
+  const hasValue = (index: number): boolean => typeof values[index] === "number"
+  return [...values.keys()].filter((index) => hasValue(index) && !hasValue(index - 1) && !hasValue(index + 1))
+}
+
 /** A line chart that fills the width of its parent. Its legend shows the last values, or those under the pointer. */
 export const Chart = (props: ChartProps) => {
   const { hasPoints = false, height = 120, isTime = false, label, series, x } = props
@@ -92,7 +99,7 @@ export const Chart = (props: ChartProps) => {
             width: 1.5,
             dash: dashes[index % 3]!.map((length) => length * devicePixelRatio),
             stroke: colour(`--series-${index % 3 + 1}`),
-            points: { show: hasPoints, size: 5, fill: colour(`--series-${index % 3 + 1}`) },
+            points: { show: hasPoints, ...!hasPoints && { filter: findIsolated }, size: 5, fill: colour(`--series-${index % 3 + 1}`) },
             ...index === 0 && { fill: colour("--area") }
           }))
         ]

@@ -1,7 +1,7 @@
 /** Topics and collections, each with its rates. */
 import * as Format from "../format.ts"
 import { type History, lineOf, meanRate, meanSeconds, type Point, type Rates, type Stretch } from "../model/history.ts"
-import { Card, Empty, Name, State, Table } from "./basics.tsx"
+import { Card, Empty, FullName, State, Table } from "./basics.tsx"
 import { Chart } from "./Chart.tsx"
 
 type Rate = Exclude<keyof Rates, "at" | "millis">
@@ -71,7 +71,7 @@ export const Topics = ({ history }: { readonly history: History }) => {
             label="List of the topics"
             rows={topics}
             columns={[
-              { title: "Topic", cell: ({ name }) => <Name>{name}</Name> },
+              { title: "Topic", cell: ({ name }) => <FullName>{name}</FullName> },
               { title: "Nodes", className: "number minor", cell: ({ parts }) => parts.length },
               { title: "Published/s", className: "number", cell: ({ name }) => latest(history, "published", name) },
               {
@@ -117,7 +117,7 @@ export const Collections = ({ history }: { readonly history: History }) => {
             label="List of the collections"
             rows={collections}
             columns={[
-              { title: "Collection", cell: ({ name }) => <Name>{name}</Name> },
+              { title: "Collection", cell: ({ name }) => <FullName>{name}</FullName> },
               { title: "Replicas", cell: ({ parts }) => <Replicas replicas={parts} /> },
               {
                 title: "Keys",

@@ -2,7 +2,7 @@
 import * as Format from "../format.ts"
 import { commitTimesOf, summaryOf, typesOf } from "../model/entities.ts"
 import { type History, lineOf } from "../model/history.ts"
-import { Card, Empty, Figures, Name, State, Table } from "./basics.tsx"
+import { Card, Empty, Figures, FullName, State, Table } from "./basics.tsx"
 import { Chart } from "./Chart.tsx"
 
 const maxTypes = 256
@@ -35,7 +35,7 @@ const Types = ({ history, types }: Props) => {
         label="List of the entity types"
         rows={types.map((type) => ({ type, ...summaryOf(history, [type]) }))}
         columns={[
-          { title: "Type", cell: ({ type }) => <Name>{type}</Name> },
+          { title: "Type", cell: ({ type }) => <FullName>{type}</FullName> },
           { title: "In memory", className: "number", cell: ({ active }) => Format.count(active) },
           { title: "Commits/s", className: "number minor", cell: (row) => optional(row.commitRate, Format.decimal) },
           { title: "Commit time", className: "number minor", cell: (row) => optional(row.commitTime, Format.millis) },
@@ -48,10 +48,7 @@ const Types = ({ history, types }: Props) => {
 }
 
 const CommitTime = ({ history, types }: Props) => {
-  const line = lineOf(
-    history,
-    (rates) => commitTimesOf({ rates }, types).map(({ at, millis }) => ({ at, value: millis }))
-  )
+  const line = lineOf(history, (rates) => commitTimesOf({ rates }, types))
   const measured = line.filter(({ value }) => value !== null)
   return (
     <Card title="Commit time" span={2} note="Until the store has answered">

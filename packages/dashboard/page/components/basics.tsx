@@ -34,10 +34,17 @@ export const State = ({ children, tone }: { readonly tone: Tone; readonly childr
 
 /**
  * A name from a node. It cannot widen its column or change the direction of the text around it. A long name loses its
- * start, because the names of pods and of collections differ at their end.
+ * start, because the names of pods differ at their end.
  */
 export const Name = ({ children }: { readonly children: string }) => (
   <span className="name" title={children}>
+    <bdi>{children}</bdi>
+  </span>
+)
+
+/** Like `Name`, for the names that an application chooses. These can differ anywhere, so a long one wraps. */
+export const FullName = ({ children }: { readonly children: string }) => (
+  <span className="name full">
     <bdi>{children}</bdi>
   </span>
 )

@@ -21,10 +21,31 @@ const observed = <A extends { readonly at: number }>(report: Report, all: Readon
   return all.filter(({ at }) => at <= writtenAt).map((one) => ({ ...one, at: one.at + offset }))
 }
 
+const startOf = (report: Report | undefined): number | undefined =>
+  report && observed(report, [{ at: report.document.startedAt }])[0]?.at
+
+/**
+ * Returns the events of a node. A new node records `Joined` for each member that it finds, however long that member has
+ * run. So such a first event counts only if the member has started after the node. If the start of that process is
+ * unknown, the event counts only if it comes well after the node's own start.
+ */
+const newsOf = (report: Report, reports: History["reports"]): ReadonlyArray<Event> => {
+  const start = startOf(report) ?? -Infinity
+  const events = observed(report, report.document.events)
+  const firstEvents = new Map<Event["node"], Event>()
+  for (const event of events) firstEvents.getOrInsert(event.node, event)
+  const isDiscovery = (event: Event): boolean => {
+    if (event.kind !== "Joined" || firstEvents.get(event.node) !== event) return false
+    const memberStart = startOf(reports.get(event.node)) ?? Infinity
+    return memberStart <= event.at ? memberStart < start : event.at - start <= mergeWindow
+  }
+  return events.filter((event) => !isDiscovery(event))
+}
+
 /** Returns the events, newest first. */
 export const eventsOf = ({ reports }: History): ReadonlyArray<ClusterEvent> => {
   const all = [...reports].flatMap(([observer, report]) =>
-    observed(report, report.document.events).map((event) => ({ event, observer }))
+    newsOf(report, reports).map((event) => ({ event, observer }))
   ).sort((a, b) => a.event.at - b.event.at)
 
   const merged: Array<ClusterEvent> = []
