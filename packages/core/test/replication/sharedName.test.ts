@@ -48,17 +48,21 @@ describe("a map and a CRDT of one name", () => {
     )
   }
 
-  it.simulation("leave nothing in a new map, whose first sync meets the CRDT", { nodes: 2, layer }, (sim) =>
-    Effect.gen(function*() {
-      yield* sim.join(longName)
-      yield* sim.on(longName, increment)
-      yield* sim.advance("20 seconds")
-      yield* sim.join("n2")
-      yield* sim.advance("5 seconds")
-      yield* sim.stop(longName)
-      yield* sim.advance("2 minutes")
-      assert.deepStrictEqual(yield* sim.on("n2", keys), [])
-    }))
+  it.simulation(
+    "leave nothing in a new map, whose first sync meets the CRDT",
+    { nodes: 2, layer },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.join(longName)
+        yield* sim.on(longName, increment)
+        yield* sim.advance("20 seconds")
+        yield* sim.join("n2")
+        yield* sim.advance("5 seconds")
+        yield* sim.stop(longName)
+        yield* sim.advance("2 minutes")
+        assert.deepStrictEqual(yield* sim.on("n2", keys), [])
+      })
+  )
 
   it.simulation("name the other kind if the map has data", { nodes: 2, layer }, (sim) =>
     Effect.gen(function*() {

@@ -99,7 +99,12 @@ export const Chart = (props: ChartProps) => {
             width: 1.5,
             dash: dashes[index % 3]!.map((length) => length * devicePixelRatio),
             stroke: colour(`--series-${index % 3 + 1}`),
-            points: { show: hasPoints, ...!hasPoints && { filter: findIsolated }, size: 5, fill: colour(`--series-${index % 3 + 1}`) },
+            points: {
+              show: hasPoints,
+              ...!hasPoints && { filter: findIsolated },
+              size: 5,
+              fill: colour(`--series-${index % 3 + 1}`)
+            },
             ...index === 0 && { fill: colour("--area") }
           }))
         ]

@@ -54,7 +54,10 @@ export class Lanes {
       if (event._tag !== "NodeStarted") continue
       started.add(event.node)
       // Add a lane if the node is not in `timeline.nodes`, because it has joined later.
-      const lane = this.#laneOfName.getOrInsertComputed(event.node, () => this.#addLane(shorten(event.node), event.address, false))
+      const lane = this.#laneOfName.getOrInsertComputed(
+        event.node,
+        () => this.#addLane(shorten(event.node), event.address, false)
+      )
       this.#laneOfAddress.set(event.address, lane)
       if (event.id !== undefined && !this.#laneOfName.has(event.id)) this.#laneOfName.set(event.id, lane)
       if (event.startCount === 1 && event.advertised !== undefined) this.#lanes[lane]!.address = event.advertised

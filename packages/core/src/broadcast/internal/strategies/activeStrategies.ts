@@ -48,7 +48,10 @@ export class ActiveStrategies {
   }
 
   activate(strategy: Strategy): ActiveStrategy {
-    return this.#active.getOrInsertComputed(strategy, () => new ActiveStrategy(strategy, this.#environment, this.#lazyPush))
+    return this.#active.getOrInsertComputed(
+      strategy,
+      () => new ActiveStrategy(strategy, this.#environment, this.#lazyPush)
+    )
   }
 
   /**
