@@ -245,6 +245,34 @@ describe("a run that returns after its abort", () => {
     await cluster.advance(60_000)
     expect(times).toHaveLength(1)
   })
+
+  test.for([1, 2])(
+    "closes at most %d nodes, its maxAttempts, if it awaits the close of its own node",
+    async (maxAttempts) => {
+      const { cluster, times } = await startJob(nightly, (_, node) => node.close(), { maxAttempts })
+      await cluster.advance(180_000)
+      expect(times).toHaveLength(maxAttempts)
+    }
+  )
+
+  test("closes one node with maxAttempts 1, if it closes its own node inside a lock", async () => {
+    const options = { maxAttempts: 1 }
+    const { cluster, times } = await startJob(nightly, (_, node) => node.lock("recycle", () => node.close()), options)
+    await cluster.advance(180_000)
+    expect(times).toHaveLength(1)
+  })
+
+  test("is repeated if it has closed its own node, and then throws", async () => {
+    let isFirst = true
+    const { cluster, times } = await startJob(nightly, async (_, node) => {
+      if (!isFirst) return
+      isFirst = false
+      await node.close()
+      throw new Error("the work has failed")
+    })
+    await cluster.advance(120_000)
+    expect(times).toHaveLength(2)
+  })
 })
 
 test("a run that throws at its abort is repeated even with maxAttempts 1, and does not delay the stop", async () => {
