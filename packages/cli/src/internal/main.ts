@@ -43,4 +43,5 @@ try {
   // Without the cache, the command only starts more slowly.
 }
 
-await import("./run.ts")
+const { run } = await import("./run.ts")
+run()
