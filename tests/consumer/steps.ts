@@ -98,6 +98,8 @@ export const checkProject = Effect.fnUntraced(function*(project: string) {
 
   const compilerOptions = { module: "nodenext", strict: true, noEmit: true, skipLibCheck: false }
   yield* write(project, "tsconfig.json", JSON.stringify({ compilerOptions }))
+  // The index leaves this module out, so no other file makes the compiler check its typings.
+  yield* write(project, "addOnTypings.mts", `export * from "@effect-gossip/core/AddOn"`)
   yield* Effect.forEach([5, 6, 7], (version) => {
     const tsc = tool(`typescript${version}/bin/tsc`)
     return step(`checked the types with TypeScript ${version}`, run(process.execPath, [tsc], { cwd: project }))
