@@ -43,5 +43,4 @@ try {
   // Without the cache, the command only starts more slowly.
 }
 
-const { run } = await import("./run.ts")
-run()
+await import("./run.ts").then(({ run }) => run())
