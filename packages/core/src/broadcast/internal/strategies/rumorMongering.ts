@@ -21,8 +21,9 @@
  * After a refusal, the node can try other peers in the same round, which the paper calls _hunting_.
  *
  * With the default options, a node _follows answers_: it counts each answer at once, and makes its next contact when the
- * last one is answered. It needs rounds only for large rumors, and after a lost answer. A round then also repeats the
- * unanswered pushes to one peer, each at most `k` times (`silentPeers.ts`).
+ * last one is answered. It needs rounds only for large rumors, and after a lost answer. A round then also announces the
+ * unanswered pushes to one peer, each at most `k` times (`silentPeers.ts`). It sends no payload, because often only the answer
+ * is lost or late.
  */
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
@@ -250,7 +251,7 @@ class RumorMongering implements StrategyInstance {
     this.#updateRound()
     this.#awaited = undefined
     const repetition = this.#silentPeers.takeRepetition(this.#round)
-    repetition?.rumors.forEach((rumor) => this.#host.push(repetition.to, rumor))
+    if (repetition !== undefined) this.#host.announce(repetition.to, repetition.rumors)
     if (this.#pulls || this.#hot.size > 0) {
       this.#huntsLeft = this.#settings.hunting
       const [peer] = this.#host.selector.next(1)

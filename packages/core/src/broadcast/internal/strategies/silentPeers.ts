@@ -1,5 +1,5 @@
 /**
- * Remembers the pushes of rumor mongering that have no answer yet, so that a node can repeat them.
+ * Remembers the pushes of rumor mongering that have no answer yet, so that a node can repeat their ids.
  *
  * If answers start the contacts, all nodes lose interest in a rumor within a few round trips. A peer that is cut off for
  * that moment would have to wait for anti-entropy.
