@@ -82,7 +82,8 @@ export const checkSamples = Effect.fnUntraced(function*(home: string) {
     noUnusedLocals: false,
     rootDir: root,
     types: ["node"],
-    lib: ["ES2024"]
+    // The samples of the add-ons import the sources of the CommonJS package, which need a newer `lib`.
+    lib: [home === root ? "ES2024" : "ES2026"]
   }
   const project = { extends: Path.join(root, "tsconfig.base.json"), include: ["."], references, compilerOptions }
   yield* fs.writeFileString(Path.join(folder, "tsconfig.json"), JSON.stringify(project))
