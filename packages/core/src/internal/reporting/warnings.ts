@@ -5,7 +5,7 @@ import { RecentMap } from "../collections/recentMap.ts"
 import { monotonicMillis } from "../time/monotonicTime.ts"
 import { RateLimit } from "../time/rateLimit.ts"
 
-const perMinute = (lines: number): RateLimit => new RateLimit({ limit: lines, period: 60_000, maxKeys: 1 })
+const minute = 60_000
 
 /** Maximum number of subjects whose last warning is remembered. */
 const maxSubjects = 256
@@ -18,11 +18,12 @@ export const makeWarn = Effect.fnUntraced(
   function*(annotations: Record<string, unknown>, log: (text: string) => Effect.Effect<void> = Effect.logWarning) {
     const clock = yield* Clock.Clock
     const fork = Effect.runForkWith(yield* Effect.context<never>())
-    const limits = new RecentMap<string, RateLimit>(maxSubjects)
+    // A full `RateLimit` refuses further keys, so a flood of subjects would hide all other warnings.
+    const warnedAt = new RecentMap<string, number>(maxSubjects)
     return (subject: string, text: string): void => {
-      const limit = limits.get(subject) ?? perMinute(1)
-      if (!limit.take(subject, 1, monotonicMillis(clock))) return
-      limits.set(subject, limit)
+      const now = monotonicMillis(clock)
+      if (now < (warnedAt.get(subject) ?? -Infinity) + minute) return
+      warnedAt.set(subject, now)
       fork(Effect.annotateLogs(log(text), annotations))
     }
   }
@@ -33,7 +34,7 @@ export const makeWarn = Effect.fnUntraced(
  * It skips the others. The next line that is logged has the annotation `skippedLines`, which says how many were skipped.
  */
 export const makeLogLimit = (): (log: Effect.Effect<void>) => Effect.Effect<void> => {
-  const limit = perMinute(10)
+  const limit = new RateLimit({ limit: 10, period: minute, maxKeys: 1 })
   let skipped = 0
   return (log) =>
     Clock.clockWith((clock) => {
