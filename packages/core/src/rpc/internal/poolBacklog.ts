@@ -1,0 +1,142 @@
+/**
+ * The `concurrency` of a pool's server: its slots, and the calls that wait for one, in the order of their arrival.
+ *
+ * Effect's own limit does not fit, because Effect calls a handler's function before it waits for a slot, to see whether
+ * the result is `Rpc.fork`. That function can have side effects, so the call could no longer go to another member. Here a
+ * call waits in one of two states:
+ *
+ * | state    | what waits                                    | at a stop                                            |
+ * | -------- | --------------------------------------------- | ---------------------------------------------------- |
+ * | `Held`   | the request, before Effect's server has it    | It goes back to its caller, if another member stays. |
+ * | `Called` | the effect that the function has returned     | It stays.                                            |
+ *
+ * A request is held if its caller has marked it as movable, and its RPC has run here without ever forking.
+ */
+import * as Effect from "effect/Effect"
+import type * as Headers from "effect/http/Headers"
+import * as Latch from "effect/Latch"
+
+/**
+ * A stopping worker waits for this many milliseconds before it gives calls back. Workers that stop together have heard of
+ * each other by then, and keep their calls.
+ */
+const returnDelay = 1000
+
+export interface Held {
+  readonly _tag: "Held"
+  /** Passes the request to Effect's server, and ends when that server has called the handler's function. */
+  readonly start: Effect.Effect<void>
+  readonly giveBack: () => void
+}
+
+interface Called {
+  readonly _tag: "Called"
+  readonly hasSlot: Latch.Latch
+}
+
+export class Backlog {
+  readonly #limit: number
+  readonly #doesAnyMemberStay: () => boolean
+  #running = 0
+  readonly #waiting = new Set<Held | Called>()
+  readonly #changed = Latch.makeUnsafe()
+  /** Whether an RPC has ever forked, by its tag. An RPC has no entry until its function has returned once. */
+  readonly #hasForked = new Map<string, boolean>()
+  /** Identifies a call by its headers: Effect passes the same object to the handler and to the hook `onRequest`. */
+  readonly #forkedCalls = new WeakSet<Headers.Headers>()
+
+  constructor(limit: number, doesAnyMemberStay: () => boolean) {
+    this.#limit = limit
+    this.#doesAnyMemberStay = doesAnyMemberStay
+  }
+
+  /** Records what the function of a handler has returned. */
+  recordResult(tag: string, headers: Headers.Headers, isFork: boolean): void {
+    this.#hasForked.set(tag, isFork || this.#hasForked.get(tag) === true)
+    if (isFork) this.#forkedCalls.add(headers)
+  }
+
+  /** Returns whether a movable request must be held. */
+  mustHold(tag: string): boolean {
+    return (!this.#hasFreeSlot() || this.#waiting.size > 0) && this.#hasForked.get(tag) === false
+  }
+
+  hold(call: Held): void {
+    this.#waiting.add(call)
+    this.wake()
+  }
+
+  /** Removes a call whose caller no longer waits. */
+  remove(call: Held): void {
+    this.#waiting.delete(call)
+  }
+
+  /** Lets a handler wait for a slot, unless it has forked. The slot is free again when the handler's fiber has ended. */
+  withSlot<A, E, R>(headers: Headers.Headers, handler: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
+    if (this.#forkedCalls.has(headers)) return handler
+    return Effect.withFiber((fiber) => {
+      if (this.#hasFreeSlot()) {
+        this.#running++
+        fiber.addObserver(this.#freeSlot)
+        return handler
+      }
+      const call: Called = { _tag: "Called", hasSlot: Latch.makeUnsafe() }
+      this.#waiting.add(call)
+      fiber.addObserver(() => {
+        const wasWaiting = this.#waiting.delete(call)
+        if (!wasWaiting) this.#freeSlot()
+      })
+      return Effect.andThen(call.hasSlot.await, handler)
+    })
+  }
+
+  /** Gives back all held calls. */
+  giveBack(): void {
+    for (const call of this.#waiting) {
+      if (call._tag !== "Held") continue
+      this.#waiting.delete(call)
+      call.giveBack()
+    }
+  }
+
+  /** Makes `run` look at the calls again. */
+  readonly wake = (): void => {
+    this.#changed.openUnsafe()
+  }
+
+  /** Starts the waiting calls as slots become free, or gives them back at a stop. */
+  run(isStopping: () => boolean): Effect.Effect<never> {
+    const shouldGiveBack = (): boolean => isStopping() && this.#doesAnyMemberStay()
+    const giveBackIfStillDue = Effect.sync(() => {
+      if (shouldGiveBack()) this.giveBack()
+    })
+    const step = Effect.suspend(() => {
+      const isDue = shouldGiveBack() && this.#waiting.values().some(({ _tag }) => _tag === "Held")
+      return isDue ? Effect.delay(giveBackIfStillDue, returnDelay) : this.#startNext()
+    })
+    return Effect.forever(step, { disableYield: true })
+  }
+
+  #startNext(): Effect.Effect<unknown> {
+    const [next] = this.#waiting
+    if (next === undefined || !this.#hasFreeSlot()) {
+      this.#changed.closeUnsafe()
+      // If a caller cancels a batch, the cancellation of the next call arrives together with the one that has freed the slot.
+      return Effect.andThen(this.#changed.await, Effect.yieldNow)
+    }
+    this.#waiting.delete(next)
+    // Effect's server answers a request that it cannot take with an interruption, which must not end `run`.
+    if (next._tag === "Held") return Effect.exit(next.start)
+    this.#running++
+    return next.hasSlot.open
+  }
+
+  #hasFreeSlot(): boolean {
+    return this.#running + 1 <= this.#limit
+  }
+
+  readonly #freeSlot = (): void => {
+    this.#running--
+    if (this.#waiting.size > 0) this.wake()
+  }
+}
