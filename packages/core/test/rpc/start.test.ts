@@ -58,3 +58,21 @@ it.simulation("`toAll` in a finalizer does not hold up the stop of a node that s
     yield* sim.stop("n1")
     assert.isBelow(sim.now(), 5000)
   }))
+
+it.simulation(
+  "a `concurrency` below 1 fails the start of a server and of a pool",
+  { nodes: 1 },
+  (sim) =>
+    Effect.gen(function*() {
+      for (const concurrency of [0, 0.5, -1, NaN]) {
+        for (const layer of [
+          MemberRpc.layerServer(Admin, { concurrency }),
+          MemberRpc.layerPool("admin", Admin, { concurrency })
+        ]) {
+          const build = Layer.build(Layer.provide(layer, Admin.toLayer({ RevokeSessions: () => Effect.void })))
+          const error = yield* sim.on("n0", Effect.flip(build))
+          assert.strictEqual(error.message, `option concurrency: got ${concurrency}, expected a number of at least 1`)
+        }
+      }
+    })
+)
