@@ -7,6 +7,7 @@ import { KeyValueStore } from "effect/persistence/KeyValueStore"
 import * as Fault from "../src/Fault.ts"
 import { durationOf } from "../src/internal/faults/faultExtent.ts"
 import { varySeed } from "../src/internal/seedPrefix.ts"
+import { formatReplay, parseReplay } from "../src/internal/simulation/search.ts"
 import * as Invariant from "../src/Invariant.ts"
 import * as Operation from "../src/Operation.ts"
 import * as Simulation from "../src/Simulation.ts"
@@ -33,6 +34,8 @@ describe("an operation", () => {
     [Operation.rollingDeploy({ names: "same" }), "-n0 +n0 -n1 +n1 -n2 +n2"],
     [Operation.rollingDeploy(), "-n0 +n0.1 -n1 +n1.1 -n2 +n2.1"],
     [Operation.rollingDeploy({ surge: 2 }), "+n0.1 +n1.1 -n0 -n1 +n2.1 -n2"],
+    [Operation.rollingDeploy({ group: ["n1"], names: "same" }), "-n1 +n1"],
+    [Operation.rollingDeploy({ group: ["n0", "n2"], surge: 2 }), "+n0.1 +n2.1 -n0 -n2"],
     [Operation.blueGreen({ overlap: "1 second" }), "+n0.1 +n1.1 +n2.1 -n0 -n1 -n2"],
     [Operation.scale(5), "+n3 +n4"],
     [Operation.scale(1), "-n1 -n2"],
@@ -119,6 +122,7 @@ describe("an operation", () => {
     [Operation.rollingDeploy({ surge: 1, cutOff: { ...cutOff, protocol: "TCP" } }), [
       "links between n0.1 and n0, n1, n2 block TCP for 2 s"
     ]],
+    [Operation.rollingDeploy({ group: ["n1"], surge: 1, cutOff }), ["n1.1 is partitioned from n0, n1, n2 for 2 s"]],
     [Operation.rollingDeploy({ names: "same", startup: "1 second", cutOff: { for: "1 minute", protocol: "UDP" } }), [
       "links between n0 and n1, n2 block UDP",
       "links between n0, n1 and n2 block UDP"
@@ -167,6 +171,68 @@ describe("an operation", () => {
     Effect.gen(function*() {
       const error = yield* Effect.flip(sim.perform(Operation.rollingDeploy({ names: "same", surge: 1 })))
       assert.strictEqual(error.reason._tag, "InvalidFault")
+    }))
+})
+
+describe("a rolling deploy of a group", () => {
+  const nodes = ["gateway", "worker1", "worker2"]
+  const group = ["worker1", "worker2"]
+
+  it.simulation(
+    "replaces the current successors each time, and leaves the other nodes alone",
+    { nodes },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.perform(Operation.rollingDeploy({ group }))
+        // The second of these deploys waits for the first, which changes the successors again.
+        yield* sim.inject([Operation.rollingDeploy({ group }), Operation.rollingDeploy({ group, version: 2 })])
+        yield* sim.advance("1 minute")
+        const running = sim.nodes.filter(({ name }) => sim.running().includes(name))
+        assert.deepStrictEqual(running.map(({ name, version }) => [name, version]), [
+          ["gateway", 1],
+          ["worker1.3", 2],
+          ["worker2.3", 2]
+        ])
+      })
+  )
+
+  it.simulation("skips a node that scaling has removed", { nodes }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.perform(Operation.scale(2))
+      assert.strictEqual(yield* stepsOf(sim, Operation.rollingDeploy({ group })), "-worker1 +worker1.1")
+    }))
+
+  it.simulation("finds its nodes among the operations of a search", {
+    nodes,
+    seeds: 3,
+    faults: { kinds: ["Pause"], operations: ["RollingDeploy", "BlueGreen"], within: "5 seconds" }
+  }, (sim) =>
+    Effect.gen(function*() {
+      const targets: Array<string> = []
+      yield* sim.observe((event) => {
+        if (event._tag !== "FaultBegan" || event.fault._tag !== "RollingDeploy") return
+        targets.push(...event.fault.group?.filter((name) => sim.running().includes(name)) ?? [])
+      })
+      yield* sim.perform(Operation.rollingDeploy({ group, at: "10 seconds" }))
+      assert.match(targets.join(), /^worker1[.\d]*,worker2[.\d]*$/)
+      for (const name of targets) assert.notInclude(sim.running(), name)
+    }))
+
+  it("keeps its group in a replay, and names the successors in the timeline", () => {
+    const deploy = Operation.rollingDeploy({ group, at: "1 second" })
+    const token = formatReplay({ seed: 1, faults: [deploy, deploy] })
+    const { faults } = Effect.runSync(parseReplay(token))
+    const text = Timeline.text(Simulation.record({ nodes, faults }).timeline)
+    assert.include(text, "rolling deploy of worker1, worker2 with new names")
+    assert.include(text, "rolling deploy of worker1.1, worker2.1 with new names")
+  })
+
+  it.simulation("refuses an unknown name and an empty group", { nodes }, (sim) =>
+    Effect.gen(function*() {
+      const refusalOf = (group: Fault.Group) => Effect.flip(sim.perform(Operation.rollingDeploy({ group })))
+      assert.include((yield* refusalOf(["worker1", "worker"])).message, "no node of the simulation is named worker")
+      assert.match((yield* refusalOf([])).message, /Expected at least one node.*"group"/s)
+      assert.deepStrictEqual(sim.running(), nodes)
     }))
 })
 

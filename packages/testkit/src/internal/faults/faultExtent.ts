@@ -17,6 +17,7 @@ export const isPermanent = (fault: Fault): boolean =>
 
 /** Returns the nodes that a fault refers to. */
 export const nodesOf = (fault: Fault): ReadonlyArray<string> => {
+  if (fault._tag === "RollingDeploy") return fault.group ?? []
   if (Operation.isOperation(fault)) return []
   switch (fault._tag) {
     case "Partition":
