@@ -5,3 +5,5 @@
  * @since 0.1.0
  */
 export * as AddOns from "./internal/addOnSections.ts"
+export { showMetadata } from "./internal/metadataText.ts"
+export { shorten } from "./internal/shorten.ts"

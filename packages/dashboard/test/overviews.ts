@@ -185,6 +185,17 @@ export const hostileText = `<img src=x onerror=alert(1)></script>\u202egnp.exe${
 export const overviews = {
   healthy: cluster({ size: 3 }),
   medium: cluster({ size: 14 }),
+  /** A gateway and ten workers, of which the last one dies. */
+  pools: cluster({
+    size: 11,
+    unresponsive: [10],
+    sees: (_, member) => member === 10 ? "Dead" : "Alive",
+    fields: (index) => ({
+      metadata: index === 0
+        ? { "@presence": "AQ==" }
+        : { "pool:images": index !== 1, "app/Owner": "team shop", "app/Build": { version: 2 }, "@presence": "AQ==" }
+    })
+  }),
   problems: cluster({
     size: 5,
     unresponsive: [3, 4],
@@ -239,6 +250,7 @@ export const overviews = {
       cluster: hostileText,
       startedAt: -1e300,
       settings: { [hostileText]: hostileText },
+      metadata: { [hostileText]: hostileText, html: "<img/src=x>" },
       sections: {
         [hostileText]: [hostileText],
         "@effect-gossip/lease/leases": [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],

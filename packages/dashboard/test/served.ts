@@ -118,6 +118,7 @@ export const states: Record<string, State> = {
   },
   healthy: { source: () => ticking(overviews.healthy), reach: charts },
   problems: { source: () => ticking(overviews.problems), reach: charts },
+  pools: { source: () => ticking(overviews.pools), reach: charts },
   details: {
     source: () => ticking(overviews.problems),
     reach: (page) => page.getByRole("button", { name: "shop-3" }).first().click()

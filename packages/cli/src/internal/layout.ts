@@ -2,6 +2,7 @@
  * Formats text for a terminal: colours, wrapping, tables and units. The text must already be escaped by `escape.ts`.
  */
 import { Durations } from "@effect-gossip/core/internal"
+import { shorten } from "@effect-gossip/dashboard/internal"
 import { displayWidth } from "effect/cli/CliOutput"
 import { styleText } from "node:util"
 
@@ -23,15 +24,6 @@ export const padEnd = (text: string, width: number): string =>
 
 export const widest = (texts: ReadonlyArray<string>): number =>
   texts.reduce((width, text) => Math.max(width, displayWidth(text)), 0)
-
-/** Removes the middle of a long name, because generated names differ at their end. */
-export const shorten = (name: string, length = 48): string => {
-  const characters = Array.from(name)
-  if (characters.length <= length) return name
-  const headLength = Math.floor((length - 1) / 2)
-  const tailLength = length - 1 - headLength
-  return `${characters.slice(0, headLength).join("")}…${characters.slice(-tailLength).join("")}`
-}
 
 export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
 

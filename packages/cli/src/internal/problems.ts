@@ -1,8 +1,9 @@
 /** Formats the problems of a cluster. Their messages and remedies come from the nodes and from `Overview.compare`. */
 import type * as Overview from "@effect-gossip/core/Overview"
 import type { Problem } from "@effect-gossip/core/Status"
+import { shorten } from "@effect-gossip/dashboard/internal"
 import * as Effect from "effect/Effect"
-import { listNames, type Screen, shorten, wrap } from "./layout.ts"
+import { listNames, type Screen, wrap } from "./layout.ts"
 import * as Output from "./output.ts"
 
 /** Turns `WrongKey` into "Wrong key". */

@@ -1,4 +1,5 @@
 import { useState } from "react"
+import { showMetadata } from "../../src/internal/metadataText.ts"
 import * as Format from "../format.ts"
 import type { Node, Seen } from "../model/nodes.ts"
 import { Card, type Column, Empty, Icon, Name, State, Table, type Tone } from "./basics.tsx"
@@ -60,6 +61,21 @@ const urgencyOf = (node: Node): number => {
   return urgency
 }
 
+/** The node's document, unless it is old. */
+const current = ({ report, view }: Node) => view && report?.document
+
+/** Ignores an old document, because it would still list a dead worker in its pools. */
+const metadataOf = (node: Node): ReadonlyArray<string> => showMetadata(current(node)?.metadata)
+
+const listMetadata = (node: Node) => {
+  const sections = metadataOf(node)
+  return sections.length > 0 && (
+    <ul className="metadata" aria-label={`Metadata of ${node.name}`}>
+      {sections.map((section, index) => <li key={index}>{section}</li>)}
+    </ul>
+  )
+}
+
 const zoneColumn: Column<Node> = { title: "Zone", className: "minor", cell: ({ zone }) => zone && <Name>{zone}</Name> }
 
 export const Members = ({ at, nodes, onSelect }: {
@@ -70,10 +86,9 @@ export const Members = ({ at, nodes, onSelect }: {
   const [filter, setFilter] = useState("")
   const isLarge = nodes.length > maxPlain
   const hasZones = nodes.some(({ zone }) => zone !== undefined)
-  const matches = ({ address, name, zone }: Node) =>
-    [name, address, zone].join(" ").toLowerCase().includes(filter.toLowerCase())
+  const matches = (node: Node) =>
+    [node.name, node.address, node.zone, ...metadataOf(node)].join(" ").toLowerCase().includes(filter.toLowerCase())
   const rows = isLarge ? nodes.filter(matches).sort((a, b) => urgencyOf(b) - urgencyOf(a)) : nodes
-  const current = ({ report, view }: Node) => view && report?.document
   const columns: ReadonlyArray<Column<Node>> = [
     {
       title: "Node",
@@ -130,7 +145,7 @@ export const Members = ({ at, nodes, onSelect }: {
         <input
           type="search"
           aria-label="Filter the members"
-          placeholder={hasZones ? "Name, address or zone" : "Filter by name or address"}
+          placeholder={hasZones ? "Name, address, zone, metadata" : "Name, address or metadata"}
           value={filter}
           onChange={({ target }) => setFilter(target.value)}
         />
@@ -143,6 +158,7 @@ export const Members = ({ at, nodes, onSelect }: {
             label="List of the members"
             columns={columns}
             rows={rows}
+            below={listMetadata}
             keyOf={({ name }) => name}
             rowClass={({ view }) => view === undefined ? "old" : undefined}
           />

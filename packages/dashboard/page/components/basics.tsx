@@ -1,5 +1,5 @@
 /** The small parts that all sections share. `../style.css` has their style. */
-import { type ReactNode, useId } from "react"
+import { Fragment, type ReactNode, useId } from "react"
 
 /** Each tone has a colour and a shape, so that colour is never the only signal. */
 export type Tone = "good" | "warning" | "bad" | "info" | "off"
@@ -97,11 +97,20 @@ export interface Column<Row> {
 
 const maxRows = 500
 
+const RowBelow = ({ children, span }: { readonly span: number; readonly children: ReactNode }) =>
+  children && (
+    <tr className="below">
+      <td colSpan={span}>{children}</td>
+    </tr>
+  )
+
 /** A table whose first column names the row. It shows at most 500 rows. */
-export const Table = <Row,>({ columns, keyOf, label, rowClass, rows, size = "tall" }: {
+export const Table = <Row,>({ below, columns, keyOf, label, rowClass, rows, size = "tall" }: {
   readonly label: string
   readonly columns: ReadonlyArray<Column<Row>>
   readonly rows: ReadonlyArray<Row>
+  /** Content that is too long for a column. It gets the whole width below its row. */
+  readonly below?: (row: Row) => ReactNode
   /** Rows with buttons need a key, so that the focus stays on a row that moves. */
   readonly keyOf?: (row: Row) => string
   readonly rowClass?: (row: Row) => string | undefined
@@ -114,13 +123,16 @@ export const Table = <Row,>({ columns, keyOf, label, rowClass, rows, size = "tal
       </thead>
       <tbody>
         {rows.slice(0, maxRows).map((row, index) => (
-          <tr key={keyOf?.(row) ?? index} className={rowClass?.(row)}>
-            {columns.map(({ cell, className, title }, column) =>
-              column === 0
-                ? <th key={title} scope="row" className={className}>{cell(row)}</th>
-                : <td key={title} className={className}>{cell(row) ?? <span className="muted">–</span>}</td>
-            )}
-          </tr>
+          <Fragment key={keyOf?.(row) ?? index}>
+            <tr className={rowClass?.(row)}>
+              {columns.map(({ cell, className, title }, column) =>
+                column === 0
+                  ? <th key={title} scope="row" className={className}>{cell(row)}</th>
+                  : <td key={title} className={className}>{cell(row) ?? <span className="muted">–</span>}</td>
+              )}
+            </tr>
+            <RowBelow span={columns.length}>{below?.(row)}</RowBelow>
+          </Fragment>
         ))}
       </tbody>
     </table>

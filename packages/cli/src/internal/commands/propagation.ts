@@ -1,11 +1,12 @@
 /** The command `propagation`, which measures how long a message from one node takes to reach all members. */
 import type { Propagation } from "@effect-gossip/core/Status"
+import { shorten } from "@effect-gossip/dashboard/internal"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { Failure } from "../failure.ts"
-import { count, duration, shorten, table } from "../layout.ts"
+import { count, duration, table } from "../layout.ts"
 import { measure } from "../measure.ts"
 import * as Output from "../output.ts"
 import * as Targets from "../targets.ts"
