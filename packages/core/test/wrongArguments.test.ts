@@ -61,6 +61,8 @@ const mistakes: Record<string, readonly [Use, RegExp]> = {
   "an Option as a version": [({ users }) => users.awaitStable(Option.none(), { timeout: 1000 }), /version of a write/],
   "options for set of presence": [({ online }) => online.set("k", "new", expiry), /no options/],
   "options for setAll of presence": [({ online }) => online.setAll([["k", "new"]], expiry), /no options/],
+  "options for update of presence": [({ online }) => online.update("k", "new", expiry), /no options/],
+  "a function for update of presence": [({ online }) => online.update("k", () => "new"), /InvalidValue|rejects/],
   "options for track": [({ online }) => online.track("k", "new", expiry), /no options/],
   "a channel as an argument of publish": [({ chat }) => chat.publish("lobby", "hello"), /channel\(name\)/],
   "a channel as an option of publish": [({ chat }) => chat.publish("hello", { channel: "lobby" }), /channel\(name\)/],

@@ -1,10 +1,12 @@
 /** The recipes of the two pages on presence: see `support.ts`. */
 import { Presence } from "@effect-gossip/core"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import type { Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Effect, Fiber, type Layer, Schema, type Scope, Stream } from "effect"
+import { Effect, Fiber, Layer, Schema, type Scope, Stream } from "effect"
 import { HttpServerRequest, type HttpServerResponse } from "effect/http"
+import type { Rpc, RpcGroup } from "effect/rpc"
 import {
   assertEverywhere,
   crashAndStart,
@@ -27,6 +29,8 @@ class Visitors extends Presence.Service<Visitors>()("app/Visitors", {
   value: Schema.Null,
   group: (visitor) => visitor.room
 }) {}
+class Statuses extends Presence.Service<Statuses>()("app/Statuses", { key: Schema.String, value: Schema.String }) {}
+declare const Api: RpcGroup.RpcGroup<Rpc.Rpc<"Away">>
 
 const listing = await loadSample<{
   App: Layer.Layer<OnlineUsers, never, Simulation.Services>
@@ -194,9 +198,37 @@ describe("Handle errors", () => {
   )
 })
 
+const away = await loadSample<{
+  Statuses: typeof Statuses
+  Api: typeof Api
+  Server: Layer.Layer<never, never, Statuses | Simulation.Services>
+  markAway: (
+    client: MemberRpc.Client<RpcGroup.Rpcs<typeof Api>>,
+    user: string
+  ) => Effect.Effect<unknown, never, Statuses>
+}>(guide, "markAway", ["Statuses", "Api", "Server", "markAway"])
+
 describe("Change a value", () => {
   it.simulation(
-    "after `track` and `set`, the entry ends with its scope, and no old value returns",
+    "a request at any process changes each entry of a user, and none outlasts her tabs",
+    { ...threeNodes, layer: Layer.provideMerge(away.Server, away.Statuses.layer) },
+    Effect.fn(function*(sim) {
+      const tab = Effect.scoped(Effect.andThen(Statuses.use((all) => all.track("ada", "active")), Effect.never))
+      const values = Statuses.use((all) => Effect.map(all.entries, (entries) => entries.map(({ value }) => value)))
+      const tabs = yield* Effect.forEach(["n0", "n1"], (name) => sim.on(name, Effect.forkScoped(tab)))
+      yield* settle(sim)
+      assert.isFalse(yield* sim.on("n2", Statuses.use((all) => all.update("ada", "away"))))
+      yield* sim.on("n2", Effect.flatMap(MemberRpc.client(away.Api), (client) => away.markAway(client, "ada")))
+      yield* settle(sim)
+      yield* assertEverywhere(sim, values, ["away", "away"])
+      yield* Fiber.interruptAll(tabs)
+      yield* settle(sim)
+      yield* assertEverywhere(sim, values, [])
+    })
+  )
+
+  it.simulation(
+    "after `track` and `update`, the entry ends with its scope, and no old value returns",
     { ...threeNodes, layer: OnlineUsers.layer },
     Effect.fn(function*(sim) {
       const seen: Array<string> = []
@@ -206,7 +238,7 @@ describe("Change a value", () => {
       const connection = OnlineUsers.use(Effect.fn(function*(users) {
         yield* users.track("ada", { device: "phone" })
         yield* Effect.sleep("5 seconds")
-        yield* users.set("ada", { device: "laptop" })
+        yield* users.update("ada", { device: "laptop" })
         yield* Effect.sleep("5 seconds")
       }))
       yield* settle(sim)

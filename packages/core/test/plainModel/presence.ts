@@ -51,14 +51,16 @@ type PresenceCommand = Command<Client, Model>
 const isUser = Schema.is(User)
 
 const outcome = <R>(write: Effect.Effect<void, Presence.SetError, R>) =>
-  Effect.match(write, { onFailure: ({ reason }) => reason._tag, onSuccess: () => "Done" })
+  Effect.match(write, { onFailure: ({ reason }) => reason._tag, onSuccess: () => "Done" }).pipe(
+    Effect.catchDefect((defect) =>
+      String(defect).includes("Use update") ? Effect.succeed("Tracked") : Effect.die(defect)
+    )
+  )
 
 const setInModel = (entries: ReadonlyArray<readonly [Key, User]>): PresenceCommand["apply"] => (model, owner) => {
   if (!entries.every(([, value]) => isUser(value))) return "InvalidValue"
-  for (const [key, value] of entries) {
-    model.put(owner, key, value)
-    for (const holder of model.holdersOf(owner, key)) holder.value = value
-  }
+  if (entries.some(([key]) => model.holdersOf(owner, key).length > 0)) return "Tracked"
+  for (const [key, value] of entries) model.put(owner, key, value)
   return "Done"
 }
 
@@ -82,6 +84,19 @@ const setAll = Arbitrary.map(Arbitrary.array(entry, { maxLength: 3 }), (entries)
   label: `setAll(${show(entries)})`,
   run: ({ presence }, lend) => outcome(presence.setAll(lend(entries))),
   apply: setInModel(entries)
+}))
+
+const update = Arbitrary.map(entry, ([key, value]): PresenceCommand => ({
+  label: `update(${show(key, value)})`,
+  run: ({ presence }, lend) =>
+    Effect.catch(presence.update(lend(key), lend(value)), ({ reason }) => Effect.succeed(reason._tag)),
+  apply: (model, owner) => {
+    if (!isUser(value)) return "InvalidValue"
+    if (!model.entries.some((entry) => entry.owner === owner && entry.key.id === key.id)) return false
+    model.put(owner, key, value)
+    for (const holder of model.holdersOf(owner, key)) holder.value = value
+    return true
+  }
 }))
 
 const remove = Arbitrary.map(key, (key): PresenceCommand => ({
@@ -142,7 +157,7 @@ export const presenceSubject: Subject<Users, Client, Model> = {
     )
     return client
   }),
-  command: oneOf([track, set, setAll, closeScope, remove, removeAll, track, closeScope, track]),
+  command: oneOf([track, set, update, update, setAll, closeScope, remove, removeAll, track, closeScope, track]),
   read: Effect.fnUntraced(function*({ heard, heardInGroup, presence }, lend) {
     yield* presence.awaitSynced
     const group = presence.group("ann")

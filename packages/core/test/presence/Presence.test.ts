@@ -111,12 +111,36 @@ describe("Presence.track", () => {
   )
 
   it(
-    "keeps the value of a later set when one scope closes",
+    "keeps the value of a later update when one scope closes",
     alone(function*() {
       const [first, second] = [yield* openTab(1), yield* openTab(2)]
-      yield* (yield* Documents).set("a", at(7))
+      assert.isTrue(yield* (yield* Documents).update("a", at(7)))
       assert.deepStrictEqual(yield* linesAfter(second), [7])
       assert.deepStrictEqual(yield* linesAfter(first), [])
+    })
+  )
+
+  it(
+    "lets no update create an entry after the last scope has closed",
+    alone(function*() {
+      yield* linesAfter(yield* openTab(1))
+      assert.isFalse(yield* (yield* Documents).update("a", at(7)))
+      assert.deepStrictEqual(yield* lines, [])
+    })
+  )
+
+  it(
+    "makes set and setAll refuse the key, until the last scope has closed",
+    alone(function*() {
+      const documents = yield* Documents
+      const tab = yield* openTab(1)
+      for (const write of [documents.set("a", at(7)), documents.setAll([["b", at(8)], ["a", at(7)]])]) {
+        assert.match(String(yield* Effect.exit(write)), /that this node tracks. Use update/)
+      }
+      assert.deepStrictEqual(yield* lines, [1])
+      yield* linesAfter(tab)
+      yield* documents.set("a", at(7))
+      assert.deepStrictEqual(yield* lines, [7])
     })
   )
 
