@@ -33,15 +33,16 @@ export const awkwardValues: Readonly<Record<string, Sample>> = {
   "half an emoji": kept([halfEmoji, "\uDE00", "\uDE00\uD83D"]),
   "half an emoji in a long text": changed(`${"a".repeat(50)}\uD83D`, `${"a".repeat(50)}\uFFFD`),
   "unusual texts": kept(["", "\0", "\uFEFFa", "\uFFFD", "e\u0301", "😀", "😀".repeat(100)]),
-  "a byte order mark in a long text": changed(`\uFEFF${"a".repeat(200)}`, "a".repeat(200)),
+  "a byte order mark in a long text": kept(`\uFEFF${"a".repeat(200)}`),
   "whole numbers": kept([0, 127, 128, -32, -33, 65_536, 2 ** 32, -(2 ** 31) - 1, 2 ** 53 - 1, 1 - 2 ** 53, 2 ** 53]),
   "other numbers": kept([0.1, 19.99, Number.MIN_VALUE, Number.MAX_VALUE, NaN, Infinity, -Infinity]),
   "negative zero": changed(-0, 0),
   bigints: kept([0n, -1n, 2n ** 64n, -(10n ** 40n)]),
   dates: kept([0, -1, 1001, 2 ** 32 * 1000, 2 ** 34 * 1000, -8.64e15, 8.64e15].map((millis) => new Date(millis))),
   "empty containers": kept([[], {}, new Map(), new Set(), Buffer.of(), null]),
+  // The committed bytes of the second element come from a `Uint16Array`, which releases up to 0.4.0 accepted.
   "binary data": changed(
-    [Buffer.of(0xff), Uint16Array.of(257), Uint8Array.of(7).buffer],
+    [Buffer.of(0xff), new DataView(Uint16Array.of(257).buffer), Uint8Array.of(7).buffer],
     [Buffer.of(0xff), Buffer.of(1, 1), Buffer.of(7)]
   ),
   "undefined and a function": changed([undefined, { a: undefined }, () => 1], [null, {}, undefined]),

@@ -17,6 +17,14 @@ describe("values", () => {
     expect([...committed.keys()]).toEqual(Object.keys(awkwardValues))
   })
 
+  it("of 0.4.0 keep the hidden cause of an error, and the bytes of a Float32Array", () => {
+    const hex = "92c7420483a46e616d65c70604a54572726f72a76d657373616765d504a161a56361757365" +
+      "c71e04c71b0482a46e616d65c70604a54572726f72a76d657373616765d504a162c4040000803f"
+    const error = { name: "Error", message: "a", cause: { name: "Error", message: "b" } }
+
+    expect(decode(Buffer.from(hex, "hex"))).toEqual([error, Buffer.of(0, 0, 0x80, 0x3f)])
+  })
+
   it.each(Object.entries(awkwardValues))("keep the bytes of %s", (name, { read, written }) => {
     expect(decode(committed.get(name)!)).toEqual(read)
     expect(Buffer.from(encode(written))).toEqual(committed.get(name))

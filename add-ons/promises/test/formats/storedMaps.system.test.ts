@@ -11,28 +11,31 @@ import { recordLog } from "../support.ts"
 import { awkwardValues } from "./awkwardValues.ts"
 import { readEntries } from "./entries.ts"
 
-it.each(["c38ff5012", "978751b97"])("opens the whole map that the commit %s has stored", async (commit) => {
-  const directory = Fs.mkdtempSync(Path.join(Os.tmpdir(), "stored-map-"))
-  onTestFinished(() => Fs.rmSync(directory, { recursive: true }))
-  for (const [path, bytes] of readEntries(`map-${commit}.txt`)) {
-    Fs.mkdirSync(Path.dirname(Path.join(directory, path)), { recursive: true })
-    Fs.writeFileSync(Path.join(directory, path), bytes)
-  }
-  const { lines, logger } = recordLog()
-  const network = {
-    discovery: "seeds",
-    host: "127.0.0.1",
-    port: 0,
-    keys: Buffer.alloc(32, 1).toString("base64")
-  } as const
-  const node = await join({ ...network, cluster: "formats", name: "a", directory, maps: ["values"], logger })
-  onTestFinished(() => node.close())
+it.each(["c38ff5012", "978751b97", "c5b81b732"])(
+  "opens the whole map that the commit %s has stored",
+  async (commit) => {
+    const directory = Fs.mkdtempSync(Path.join(Os.tmpdir(), "stored-map-"))
+    onTestFinished(() => Fs.rmSync(directory, { recursive: true }))
+    for (const [path, bytes] of readEntries(`map-${commit}.txt`)) {
+      Fs.mkdirSync(Path.dirname(Path.join(directory, path)), { recursive: true })
+      Fs.writeFileSync(Path.join(directory, path), bytes)
+    }
+    const { lines, logger } = recordLog()
+    const network = {
+      discovery: "seeds",
+      host: "127.0.0.1",
+      port: 0,
+      keys: Buffer.alloc(32, 1).toString("base64")
+    } as const
+    const node = await join({ ...network, cluster: "formats", name: "a", directory, maps: ["values"], logger })
+    onTestFinished(() => node.close())
 
-  const entries = await node.map("values").entries()
+    const entries = await node.map("values").entries()
 
-  expect(entries.size).toBe(24)
-  for (const [key, value] of entries) {
-    expect(value, key).toEqual(Object.hasOwn(awkwardValues, key) ? awkwardValues[key]!.read : key)
+    expect(entries.size).toBe(24)
+    for (const [key, value] of entries) {
+      expect(value, key).toEqual(Object.hasOwn(awkwardValues, key) ? awkwardValues[key]!.read : key)
+    }
+    expect(lines.filter(({ level }) => level === "error")).toEqual([])
   }
-  expect(lines.filter(({ level }) => level === "error")).toEqual([])
-})
+)
