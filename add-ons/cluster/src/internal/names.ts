@@ -27,6 +27,12 @@ export const escapeType = (type: string): string => escape(type).replaceAll("/",
 
 export const keyOf = (type: string, id: string): string => `${escapeType(type)}/${escape(id)}`
 
+const maxQuotedLength = 100
+
+/** Cuts an id or a key for a message. The id of an entity that is not durable has no limit. */
+export const startOf = (text: string): string =>
+  text.length > maxQuotedLength ? `${text.slice(0, maxQuotedLength).toWellFormed()}…` : text
+
 /** Returns the escaped type. */
 export const typeOf = (key: string): string => key.slice(0, key.indexOf("/"))
 

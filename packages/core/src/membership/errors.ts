@@ -85,6 +85,8 @@ export class UnknownMember extends printableError(
   }
 }
 
+const maxQuotedLength = 100
+
 /**
  * The new section would make this node's metadata too large for a datagram. Nothing was changed.
  *
@@ -102,7 +104,8 @@ export class MetadataTooLarge extends printableError(
   })
 ) {
   override get message() {
-    return `with the section "${this.section}", the metadata take ${this.size} bytes, above the limit of ${this.limit} bytes: use a replicated map for larger data`
+    const name = this.section.length > maxQuotedLength ? `${this.section.slice(0, maxQuotedLength)}…` : this.section
+    return `with the section "${name}", the metadata take ${this.size} bytes, above the limit of ${this.limit} bytes: use a replicated map for larger data`
   }
 }
 

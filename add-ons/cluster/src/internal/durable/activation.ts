@@ -33,7 +33,7 @@ import { fail } from "../messages/answers.ts"
 import type { CallId } from "../messages/callIds.ts"
 import { StoreUnavailable, TooLarge } from "../messages/errors.ts"
 import { askCallerToRepeat } from "../messages/repeats.ts"
-import { exceeds, maxIdSize, sizeOf, typeOf } from "../names.ts"
+import { exceeds, maxIdSize, sizeOf, startOf, typeOf } from "../names.ts"
 import * as ReceiptLookups from "./calls/receiptLookups.ts"
 import { RecentCalls } from "./calls/recentCalls.ts"
 import type { Definition } from "./definition.ts"
@@ -78,9 +78,6 @@ const callSize = 1024
  */
 const minTaskRetention = 7 * 24 * 3600 * 1000
 
-/** A `TooLarge` error quotes this many characters of a key that is too long. */
-const quotedKeyLength = 100
-
 /** The number of commits that can wait for one reader of `commits`. */
 const maxUnreadCommits = 16
 
@@ -103,8 +100,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const { clock, definition, observer, store } = host
   const { callRetention, timeout } = definition
   if (exceeds(key, maxIdSize)) {
-    const entity = key.slice(0, quotedKeyLength)
-    return yield* fail(new TooLarge({ entity, part: "id", size: sizeOf(key), limit: maxIdSize }))
+    return yield* fail(new TooLarge({ entity: startOf(key), part: "id", size: sizeOf(key), limit: maxIdSize }))
   }
 
   /**

@@ -4,6 +4,7 @@
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
+import { maxIdSize, startOf } from "../names.ts"
 import { fail } from "./answers.ts"
 import { StoreUnavailable } from "./errors.ts"
 
@@ -29,7 +30,10 @@ export const withDeadline = <A, E>(
   const check = (delay: number): Effect.Effect<never, PersistenceError> =>
     Effect.flatMap(
       Effect.sleep(delay),
-      () => hasRunner() ? check(checkInterval) : fail(new StoreUnavailable({ entity }))
+      () =>
+        hasRunner()
+          ? check(checkInterval)
+          : fail(new StoreUnavailable({ entity: entity.length > maxIdSize ? startOf(entity) : entity }))
     )
   return Effect.raceFirst(call, check(timeout))
 }

@@ -19,7 +19,7 @@ import * as Exit from "effect/Exit"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
-import { keyOf } from "../names.ts"
+import { keyOf, startOf } from "../names.ts"
 import type { Call } from "./repeats.ts"
 
 interface Request {
@@ -28,7 +28,8 @@ interface Request {
 }
 
 /** Returns the name of a call for messages, such as `Charge of Account/ann`. */
-export const nameOf = ({ address, tag }: Request): string => `${tag} of ${keyOf(address.entityType, address.entityId)}`
+export const nameOf = ({ address, tag }: Request): string =>
+  `${tag} of ${keyOf(address.entityType, startOf(address.entityId))}`
 
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
 
@@ -131,7 +132,7 @@ const explainReason = (reason: Cause.Reason<unknown>, call: string): Cause.Reaso
 /** Explains the failures of a call of a client. `entity` is the type and the id, such as `Account/ann`. */
 export const explainFailures = (call: Call, tag: string, entity: string): Call => {
   const explain = (cause: Cause.Cause<unknown>) => {
-    const reasons = cause.reasons.map((reason) => explainReason(reason, `${tag} of ${entity}`))
+    const reasons = cause.reasons.map((reason) => explainReason(reason, `${tag} of ${startOf(entity)}`))
     // The cast is safe, because each error keeps its class, and `Call` omits the errors.
     return Cause.fromReasons(reasons) as Cause.Cause<never>
   }

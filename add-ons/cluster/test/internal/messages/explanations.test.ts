@@ -147,3 +147,15 @@ it.simulation("the error of a durable entity names the call and its reason", set
       assert.match(error.message, /Add of Counter\/a.*idempotency key order-7/)
     }
   }))
+
+it.simulation("an error quotes only the start of a long id", setUp(), (sim) =>
+  Effect.gen(function*() {
+    const id = "x".repeat(20_000)
+    const account = (yield* sim.on("n1", Called.client))(id)
+    const counter = (yield* sim.on("n1", Counter.client))(id)
+    for (const call of [account.Charge({ cents: 1 }), account.Count(), counter.Add({ step: 1 })]) {
+      const message = yield* sim.on("n1", messageOf(call))
+      assert.match(message, /of (Account|Counter)\/x{90,100}…/)
+      assert.isBelow(message.length, 1000)
+    }
+  }))
