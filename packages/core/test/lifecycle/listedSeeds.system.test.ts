@@ -179,3 +179,30 @@ it.simulation("a deploy to other ports works if the seeds list both ports", {
       yield* sim.stop(`old${machine}`)
     }
   }))
+
+describe("a node with `existing` that reads a map at its start", () => {
+  /** Starts the seeds after the given seconds. Returns how the start of the node has ended, and the seconds until then. */
+  const startBeforeSeeds = (seconds: number): [string, number] => {
+    const gossip = ({ name }: Simulation.SimulatedNode) =>
+      ({ seeds: ["n0", "n1"], initialClusterState: name === "n2" ? "existing" : "unknown" }) as const
+    return Simulation.runSync(
+      { nodes: 3, start: false, layer, parts: Production, gossip },
+      Effect.fnUntraced(function*(sim) {
+        const startSeeds = Effect.forEach(["n0", "n1"], (name) => sim.start(name), { concurrency: 2 })
+        yield* Effect.forkScoped(Effect.delay(startSeeds, seconds * 1000))
+        const result = yield* Effect.match(sim.start("n2"), { onSuccess: () => "started", onFailure: String })
+        return [result, sim.now() / 1000] satisfies [string, number]
+      })
+    )
+  }
+
+  it.each([0, 2, 25])("outlasts the wait of seeds that start %i s later", (seconds) => {
+    assert.strictEqual(startBeforeSeeds(seconds)[0], "started")
+  })
+
+  it("fails after `joinTimeout` if no seed answers", () => {
+    const [result, seconds] = startBeforeSeeds(600)
+    assert.include(result, "no node that has been ready answers")
+    assert.approximately(seconds, 30, 1)
+  })
+})
