@@ -5,10 +5,11 @@ import { once } from "node:events"
 import { buildApp, maps } from "./app.ts"
 import { logger } from "./logger.ts"
 
-const node = await join({ cluster: "fastify-example", maps, logger })
-const stopSignal = Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")])
+{
+  // The node closes last, at the end of this block, because the sockets and the running requests still use it.
+  await using node = await join({ cluster: "fastify-example", maps, logger })
+  const stopSignal = Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")])
 
-try {
   const logController = new LogController({ disableRequestLogging: true })
   const app = await buildApp(node, { loggerInstance: logger, logController })
   await app.listen({ host: process.env["HOST"] ?? "127.0.0.1", port: Number(process.env["PORT"] ?? 0) })
@@ -19,8 +20,5 @@ try {
   // request on it, and `app.close()` would otherwise wait for that connection.
   setTimeout(() => app.server.closeAllConnections(), 3000).unref()
   await app.close()
-} finally {
-  // Close the node last, because the sockets and the running requests still use it.
-  await node.close()
 }
 logger.info("Shut down gracefully")

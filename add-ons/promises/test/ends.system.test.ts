@@ -1,8 +1,9 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { assert, it } from "@effect/vitest"
+import { assert, describe, it } from "@effect/vitest"
 import { Effect, FileSystem } from "effect"
 import { randomBytes } from "node:crypto"
-import { start } from "../../../tests/support/processes.ts"
+import { fromTool } from "../../../scripts/tools/fromTool.ts"
+import { start, startCommand } from "../../../tests/support/processes.ts"
 
 const program = `${import.meta.dirname}/fixtures/ends.ts`
 
@@ -28,23 +29,46 @@ it.live("process.exit loses no awaited write and no awaited message", () =>
     yield* server.wrote(/has 10 and 10\./)
   }).pipe(Effect.provide(NodeServices.layer)))
 
-it.live.each(["close", "dispose", "close beside process.once"])(
-  "%s fails a script whose node has never joined",
-  (end) =>
-    Effect.gen(function*() {
-      const script = yield* start(program, [end], { ...yield* local, ...wrongSeed })
-      assert.strictEqual(yield* script.ended, 1)
-      assert.match(yield* script.stderr, /has never joined its cluster.*code: 'NotJoined'/s)
-    }).pipe(Effect.provide(NodeServices.layer))
-)
+const runtimes = [
+  { runtime: "Node.js", command: process.execPath },
+  { runtime: "Bun", command: fromTool("consumer", ".bin/bun") }
+]
 
-it.live.each(["on", "once", "on for both signals"])(
-  "a server that closes in process.%s keeps its exit code before the join",
-  (end) =>
+describe.concurrent.each(runtimes)("on $runtime, with a node that has never joined", ({ command }) => {
+  const startUnjoined = (...args: ReadonlyArray<string>) =>
+    Effect.flatMap(local, (env) => startCommand(command, [program, ...args], { env: { ...env, ...wrongSeed } }))
+
+  it.live.each([["close"], ["dispose"], ["close", "once"], ["close", "on"]])(
+    "a script fails: %j",
+    (args) =>
+      Effect.gen(function*() {
+        const script = yield* startUnjoined(...args)
+        assert.strictEqual(yield* script.ended, 1)
+        assert.match(yield* script.stderr, /has never joined its cluster.*code: ['"]NotJoined/s)
+      }).pipe(Effect.provide(NodeServices.layer))
+  )
+
+  it.live.each(["on", "once", "both"])("a server fails after a signal: %s", (handler) =>
     Effect.gen(function*() {
-      const server = yield* start(program, [end], { ...yield* local, ...wrongSeed })
+      const server = yield* startUnjoined("serve", handler)
       yield* server.wrote(/serving/)
       yield* server.signal("SIGTERM")
-      assert.strictEqual(yield* server.ended, 0, yield* server.output)
-    }).pipe(Effect.provide(NodeServices.layer))
-)
+      assert.strictEqual(yield* server.ended, 1, yield* server.output)
+      assert.match(yield* server.output, /has never joined its cluster/)
+    }).pipe(Effect.provide(NodeServices.layer)))
+
+  it.live("a script that catches the error ends by itself, because the node has closed", () =>
+    Effect.gen(function*() {
+      const script = yield* startUnjoined("catch")
+      assert.strictEqual(yield* script.ended, 0)
+      assert.include(yield* script.output, "caught NotJoined")
+    }).pipe(Effect.provide(NodeServices.layer)))
+})
+
+// Bun prints only the last of two errors.
+it.live("`await using` leaves a script's own error visible", () =>
+  Effect.gen(function*() {
+    const script = yield* start(program, ["throw"], { ...yield* local, ...wrongSeed })
+    assert.strictEqual(yield* script.ended, 1)
+    assert.match(yield* script.stderr, /Error: the report is EMPTY/)
+  }).pipe(Effect.provide(NodeServices.layer)))

@@ -173,12 +173,13 @@ describe("a program whose node has never joined", () => {
     assert.strictEqual((yield* runScript("one", { ...env, GOSSIP_DIRECTORY: yield* folder })).code, 0)
   })
 
-  for (const [steps, code] of [["one serve", 130], ["one dispose", 0], ["one dispose on", 0]] as const) {
-    test(`keeps its exit code after a signal: ${steps}`, function*() {
+  for (const [steps, code] of [["one serve", 130], ["one dispose", 1], ["one dispose on", 1]] as const) {
+    test(`reports the loss after a signal, and fails unless it was interrupted: ${steps}`, function*() {
       const script = yield* startScript(steps, yield* withWrongSeed)
       yield* script.wrote(/serving/)
       yield* script.signal("SIGTERM")
       assert.strictEqual(yield* script.ended, code, yield* script.output)
+      assert.match(yield* script.output, /has (never|not) joined/)
     })
   }
 })
