@@ -2,7 +2,7 @@ import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
 import { Operation, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Context, Effect, Layer } from "effect"
+import { Context, Effect, Layer, Schema } from "effect"
 import { PersistedQueue } from "effect/persistence"
 import { App, Build, Compiler } from "./builds.ts"
 
@@ -45,6 +45,19 @@ it.simulation("a job that always fails is reported after three attempts", option
     yield* sim.advance("30 seconds")
     assert.lengthOf(yield* sim.on("n0", Starts), 3)
     assert.deepStrictEqual(yield* sim.on("n0", resultsOf("bad")), ["failed"])
+  }))
+
+it.simulation("a waiting job that lacks a required field is reported", options, (sim) =>
+  Effect.gen(function*() {
+    // The jobs of this earlier release had no commit.
+    const offer = PersistedQueue.make({ name: "builds", schema: Schema.Struct({ build: Schema.String }) }).pipe(
+      Effect.flatMap((jobs) => jobs.offer({ build: "old" }, { id: "1" })),
+      Effect.provide(PersistedQueue.layer)
+    )
+    yield* sim.on("n0", offer)
+    yield* sim.advance("30 seconds")
+    assert.deepStrictEqual(yield* sim.on("n0", resultsOf("old")), ["failed"])
+    assert.isEmpty(yield* sim.on("n0", Starts))
   }))
 
 it.simulation("each job has one result after a kill", options, (sim) =>

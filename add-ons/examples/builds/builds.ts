@@ -18,9 +18,15 @@ export const Build = Entity.make("Build", [
 
 const Builds = DurableEntity.make(Build, { state: Results, initial: [], task: { payload: Schema.String } })
 
+const Job = Schema.toCodecJson(Schema.Struct({ build: Schema.String, commit: Schema.String }))
+
+/** The part of a job that no deploy may change, because the worker needs it to report a failure. */
+const Address = Schema.Struct({ build: Schema.String })
+
 const Jobs = PersistedQueue.make({
   name: "builds",
-  schema: Schema.Struct({ build: Schema.String, commit: Schema.String }),
+  // The queue silently gives up a job that does not decode, as after a deploy that adds a field. So the worker decodes.
+  schema: Schema.Json,
   // The queue tells nobody when it gives up. So its limit is out of reach, and the worker gives up instead.
   maxAttempts: 1_000_000
 })
@@ -32,8 +38,9 @@ const BuildsLive = Builds.toLayer((state) => ({
 }), {
   onTask: Effect.fn(function*({ entityId, id, payload: commit }) {
     const jobs = yield* Jobs
+    const job = yield* Schema.encodeEffect(Job)({ build: entityId, commit })
     // A task can run twice. The queue ignores a second offer with the same id.
-    yield* jobs.offer({ build: entityId, commit }, { id })
+    yield* jobs.offer(job, { id })
   })
 })
 
@@ -43,12 +50,19 @@ const jobsPerProcess = 3
 /** The platform's grace period must exceed this time. */
 const drainTimeout = "10 minutes"
 
+const attempt = Effect.fn(function*(stored: Schema.Json) {
+  const { commit } = yield* Schema.decodeEffect(Job)(stored)
+  const compiler = yield* Compiler
+  return yield* compiler.compile(commit)
+})
+
 const runNextJob = Effect.gen(function*() {
-  const [jobs, compiler, buildById] = yield* Effect.all([Jobs, Compiler, Build.client])
+  const [jobs, buildById] = yield* Effect.all([Jobs, Build.client])
   let isRunning = false
-  const job = yield* jobs.take(Effect.fn(function*({ build, commit }, { attempts, id }) {
+  const job = yield* jobs.take(Effect.fn(function*(stored, { attempts, id }) {
     isRunning = true
-    const result = attempts > maxAttempts ? "failed" : yield* compiler.compile(commit)
+    const { build } = yield* Schema.decodeUnknownEffect(Address)(stored)
+    const result = attempts > maxAttempts ? "failed" : yield* attempt(stored)
     yield* buildById(build).Report({ result }).pipe(
       // A job runs again if its worker dies just after the report. With this key, only the first report counts.
       DurableEntity.withKey(id),

@@ -13,7 +13,8 @@ const SleepingCompiler = Layer.effect(
   Compiler,
   Effect.map(Config.Duration("BUILD_TIME").pipe(Config.withDefault(Duration.seconds(20))), (time) => ({
     compile: Effect.fn(function*(commit: string) {
-      yield* Effect.log(`compiling ${commit}`)
+      // The commit comes from the request. Unescaped, a line break in it would forge a line of the log.
+      yield* Effect.log(`compiling ${encodeURIComponent(commit)}`)
       yield* Effect.sleep(time)
       return `built ${commit}`
     })
