@@ -16,6 +16,7 @@ class Game extends ReplicatedMap.Service<Game>()("Game", { ...schemas, timeToLiv
 class Tags extends ReplicatedCrdt.Service<Tags>()("Tags", { crdt: IntSet }) {}
 class Players extends Presence.Service<Players>()("Players", { ...schemas, group: (key) => key }) {}
 class Chat extends Topic.Service<Chat>()("Chat", { payload: Schema.Int }) {}
+class Pages extends Topic.Service<Pages>()("Pages", { payload: Schema.String }) {}
 class Load extends Metadata.Service<Load>()("Load", { value: Schema.Int }) {}
 class Calls extends RpcGroup.make(Rpc.make("Answer"), Rpc.make("Hang")) {}
 
@@ -35,7 +36,16 @@ class Deadlines extends Protocol.Service<Deadlines>()("Deadlines", {
 const Handlers = Calls.toLayer({ Answer: () => Effect.void, Hang: () => Effect.never })
 const Server = Layer.provide(MemberRpc.layerServer(Calls), Handlers)
 const Worker = Layer.provide(MemberRpc.layerPool("workers", Calls), Handlers)
-const App = Layer.mergeAll(Sessions.layer, Tags.layer, Players.layer, Chat.layer, Load.layer, Deadlines.layer, Server)
+const App = Layer.mergeAll(
+  Sessions.layer,
+  Tags.layer,
+  Players.layer,
+  Chat.layer,
+  Pages.layer,
+  Load.layer,
+  Deadlines.layer,
+  Server
+)
 
 const useMap = Effect.fnUntraced(function*(round: number) {
   const sessions = yield* Sessions
@@ -76,6 +86,8 @@ const useTopic = Effect.fnUntraced(function*(round: number) {
   const room = chat.channel(`room ${round}`)
   yield* room.listen(() => Effect.void)
   yield* room.publish(round)
+  // This message needs a connection.
+  yield* Pages.use((pages) => pages.publish("x".repeat(2000)))
 })
 
 it("neither memory nor traffic grows under a steady load", () =>

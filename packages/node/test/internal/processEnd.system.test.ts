@@ -41,11 +41,23 @@ const startServer = Effect.fnUntraced(function*(env: Env) {
 const startScript = (steps: string, env: Env, [command, ...args] = node) =>
   startCommand(command!, [...args, program("script"), ...steps.split(" ")], { env })
 
-const runScript = Effect.fnUntraced(function*(steps: string, env: Env, runtime = node) {
-  const script = yield* startScript(steps, env, runtime)
+const resultOf = Effect.fnUntraced(function*(script: Effect.Success<ReturnType<typeof startScript>>) {
   const code = yield* script.ended
   const stderr = yield* script.stderr
   return { code, stderr, output: yield* script.output, lines: stderr.match(/^effect-gossip: .*/gm) ?? [] }
+})
+
+const runScript = (steps: string, env: Env, runtime = node) =>
+  Effect.flatMap(startScript(steps, env, runtime), resultOf)
+
+/** Takes the steps while the server stalls. Before that, the server has fetched and confirmed a large value. */
+const runDuringStall = Effect.fnUntraced(function*(steps: string, env: Env, scriptEnv: Env = {}) {
+  const server = yield* startServer(env)
+  const script = yield* startScript(`ready large stable pause ${steps} idle exit`, { ...env, ...scriptEnv })
+  yield* script.wrote(/paused/)
+  yield* Effect.acquireRelease(server.signal("SIGSTOP"), () => server.signal("SIGCONT"))
+  yield* script.type("go")
+  return yield* resultOf(script)
 })
 
 const test = (title: string, body: () => Effect.gen.Return<void, Error, NodeServices.NodeServices | Scope.Scope>) =>
@@ -151,6 +163,33 @@ describe("a process that exits", () => {
     assert.deepStrictEqual(added(), [1, 0, 0, 0, 0])
     yield* Scope.close(scopes[1]!, Exit.void)
     assert.deepStrictEqual(added(), [0, 0, 0, 0, 0])
+  })
+})
+
+// Windows cannot suspend a process with a signal.
+describe.skipIf(process.platform === "win32")("a process that exits while its peer stalls", () => {
+  const cases = [
+    { title: "set", steps: "bulkSet", name: "Texts", settings: local },
+    { title: "setAll with TLS", steps: "bulkSetAll", name: "Texts", settings: withTls },
+    { title: "a CRDT", steps: "bulkCrdt", name: "Tags", settings: local },
+    { title: "a topic", steps: "bulkTopic", name: "the topic messages", settings: local }
+  ]
+  for (const { name, settings, steps, title } of cases) {
+    test(`names a large backlog of ${title}`, function*() {
+      const { code, lines, output } = yield* runDuringStall(steps, yield* settings)
+      assert.deepStrictEqual([code, lines.length], [7, 1], output)
+      assert.include(lines[0], `all writes to ${name}, so they may be lost`)
+    })
+  }
+
+  test("prints nothing for ten small writes and 50 kB, after a large value that is confirmed", function*() {
+    const { code, lines } = yield* runDuringStall("medium ten", yield* local)
+    assert.deepStrictEqual([code, lines], [7, []])
+  })
+
+  test("prints nothing for a large backlog that a disk has", function*() {
+    const { code, lines } = yield* runDuringStall("bulkSetAll", yield* local, { GOSSIP_DIRECTORY: yield* folder })
+    assert.deepStrictEqual([code, lines], [7, []])
   })
 })
 

@@ -5,12 +5,16 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Effect, ManagedRuntime } from "effect"
 import assert from "node:assert"
 import * as Fs from "node:fs"
-import { Count, Main, News, Texts, Users } from "./services.ts"
+import { Count, Main, News, Tags, Texts, TextSet, Users } from "./services.ts"
 
 const names = process.argv.slice(2)
 
 const repeat = <E, R>(times: number, write: (key: string) => Effect.Effect<unknown, E, R>) =>
   Effect.forEach(Array.from({ length: times }, (_, index) => `${process.pid}/${index}`), write, { discard: true })
+
+/** 30 texts of 5 kB. None fits into a datagram, and together they are a large backlog. */
+const bulk = Array.from({ length: 30 }, (_, index) => `${process.pid}/${index}`.padEnd(5000))
+const bulkEntries = bulk.map((text) => [text.trim(), text] as const)
 
 let isExiting = false
 process.prependListener("exit", () => {
@@ -27,6 +31,21 @@ const steps = {
   many: Texts.use((texts) => repeat(100, (key) => texts.set(key, "x".repeat(500)))),
   one: Texts.use((texts) => texts.set("one", "small")),
   large: Texts.use((texts) => texts.set("large", "x".repeat(200_000))),
+  ten: Texts.use((texts) => repeat(10, (key) => texts.set(key, "small"))),
+  medium: Texts.use((texts) => texts.setAll(bulkEntries.slice(0, 10))),
+  bulkSet: Texts.use((texts) => Effect.forEach(bulkEntries, ([key, text]) => texts.set(key, text))),
+  bulkSetAll: Texts.use((texts) => texts.setAll(bulkEntries)),
+  bulkCrdt: Tags.use((tags) =>
+    Effect.forEach(bulk, (text) => tags.update((state, writer) => TextSet.add(state, writer, text)))
+  ),
+  bulkTopic: News.use((news) => Effect.forEach(bulk, (text) => news.publish(text))),
+  /** Waits for a line on standard input. */
+  pause: Effect.callback<void>((resume) => {
+    process.stdin.once("data", () => resume(Effect.void))
+    console.log("paused")
+  }),
+  /** Lets the node give its last batches to the kernel, so that nothing is left for the exit. */
+  idle: Effect.sleep(100),
   crdt: Count.use((count) => repeat(100, () => count.update(PNCounter.increment))),
   topic: News.use((news) => repeat(100, news.publish)),
   broadcast: Broadcast.Broadcast.use((broadcast) => repeat(100, () => broadcast.publish("raw", Uint8Array.of(1)))),
