@@ -20,23 +20,18 @@
  *
  * After a refusal, the node can try other peers in the same round, which the paper calls _hunting_.
  *
- * With the default options, a node _follows answers_: it counts each answer at once, and makes its next contact when the
- * last one is answered. It needs rounds only for large rumors, and after a lost answer. A round then also announces the
- * unanswered pushes to one peer, each at most `k` times (`silentPeers.ts`). It sends no payload, because often only the answer
- * is lost or late.
+ * With the default options, a node does not wait for the next round. `answerDriven.ts` adds that to this file.
  */
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/collections/idMap.ts"
 import { RecentMap } from "../../../internal/collections/recentMap.ts"
-import type { Peer } from "../../../node/Protocol.ts"
-import type { Arrival, Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
+import type { Arrival, Host, Rumor, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
 import { idsOf, packIds } from "../messages.ts"
 import { pullQuota } from "../pull/quota.ts"
 import * as kinds from "./kinds.ts"
-import { SilentPeers } from "./silentPeers.ts"
 
 /** The decoded `RumorMongering.Options`, which explains each field. `roundInterval` is in milliseconds. */
-interface Settings {
+export interface Settings {
   readonly mode: "push" | "pull" | "pushPull"
   readonly interest: "feedback" | "blind"
   readonly stop: "counter" | "coin"
@@ -47,13 +42,6 @@ interface Settings {
   readonly eager: boolean
 }
 
-export const makeStrategy = (settings: Settings): Strategy => ({
-  kind: kinds.rumorMongering,
-  name: "rumor-mongering",
-  roundInterval: settings.roundInterval,
-  make: (host) => new RumorMongering(settings, host)
-})
-
 /**
  * Maximum number of rumors that a node spreads at the same time. If more rumors arrive, the node stops spreading the
  * oldest one.
@@ -61,15 +49,15 @@ export const makeStrategy = (settings: Settings): Strategy => ({
 const maxHot = 1024
 
 /** Maximum number of rumors that a node sends in one contact. The others wait until the next contact. */
-const maxPerContact = 64
+export const maxPerContact = 64
 
 /** Maximum number of peers with an unanswered offer from this node. */
 const maxOffers = 256
 
-type Of<Tag extends StrategyMessage["_tag"]> = Extract<StrategyMessage, { readonly _tag: Tag }>
+export type Of<Tag extends StrategyMessage["_tag"]> = Extract<StrategyMessage, { readonly _tag: Tag }>
 
 /** A rumor that this node spreads. For this rumor, the node is in the state that Demers et al. call infective. */
-interface HotRumor {
+export interface HotRumor {
   readonly rumor: Rumor
   /** The round in which the rumor arrived. */
   readonly arrivedIn: number
@@ -84,19 +72,21 @@ interface HotRumor {
   wasKnown: boolean
 }
 
-class RumorMongering implements StrategyInstance {
+/** Whether a node pushes a rumor as soon as it has it. A limit of connections counts by rounds, and so excludes that. */
+export const pushesOnArrival = ({ connectionLimit, eager, mode }: Settings): boolean =>
+  eager && mode !== "pull" && connectionLimit === Infinity
+
+export class RumorMongering implements StrategyInstance {
   readonly #settings: Settings
-  readonly #host: Host
+  protected readonly host: Host
   readonly #pushes: boolean
   readonly #pulls: boolean
   readonly #pushesOnArrival: boolean
-  readonly #followsAnswers: boolean
-  readonly #silentPeers: SilentPeers
   /**
    * The rumors that this node is spreading, in order of arrival. If they do not all fit into one contact, the rumors
    * that were sent move to the end.
    */
-  readonly #hot = new IdMap<HotRumor>(new RecentMap(maxHot))
+  protected readonly hot = new IdMap<HotRumor>(new RecentMap(maxHot))
 
   // the state of one round
   #round = NaN
@@ -105,17 +95,13 @@ class RumorMongering implements StrategyInstance {
   /** Peers to which this node has offered a contact in this round, and that have not responded yet. */
   readonly #offered = new Set<Address>()
   #huntsLeft = 0
-  /** The push whose answer starts the next contact. */
-  #awaited: { readonly to: Address; readonly id: number } | undefined
 
   constructor(settings: Settings, host: Host) {
     this.#settings = settings
-    this.#host = host
+    this.host = host
     this.#pushes = settings.mode !== "pull"
     this.#pulls = settings.mode !== "push"
-    this.#pushesOnArrival = settings.eager && this.#pushes && settings.connectionLimit === Infinity
-    this.#followsAnswers = this.#pushesOnArrival && !this.#pulls && settings.interest === "feedback"
-    this.#silentPeers = new SilentPeers(maxPerContact, settings.k)
+    this.#pushesOnArrival = pushesOnArrival(settings)
     // in pull mode, a node pulls in every round, even if it has no rumors
     if (this.#pulls) host.requestRounds()
   }
@@ -125,38 +111,38 @@ class RumorMongering implements StrategyInstance {
   // ---------------------------------------------------------------------------
 
   onRumor(rumor: Rumor, { from }: Arrival): void {
-    this.#updateRound()
+    this.updateRound()
     this.#arrived.add(rumor.id)
     const hot = { rumor, arrivedIn: this.#round, counter: 0, isSent: false, wasNew: false, wasKnown: false }
-    this.#hot.set(rumor.id, hot)
-    if (from !== undefined) this.#sendFeedback(from, rumor.id, true)
-    this.#host.requestRounds()
-    const peer = this.#pushesOnArrival ? this.#nextPeer(from) : undefined
-    if (peer === undefined) return
-    const awaited = this.#awaited
-    this.#push(peer.address, hot)
-    // Keep waiting for the earlier push, because a stream of new rumors would otherwise postpone the next contact.
-    if (awaited !== undefined) this.#awaited = awaited
+    this.hot.set(rumor.id, hot)
+    if (from !== undefined) this.sendFeedback(from, rumor.id, true)
+    this.host.requestRounds()
+    if (this.#pushesOnArrival) this.pushOnArrival(hot, from)
+  }
+
+  protected pushOnArrival(hot: HotRumor, _from: Address | undefined): void {
+    const [peer] = this.host.selector.next(1)
+    if (peer !== undefined) this.push(peer.address, hot)
   }
 
   // All contacts in a round count as simultaneous, so a rumor that first arrived in this round is reported as new to
-  // every sender. A node that follows answers reports it only to the first.
+  // every sender.
   onDuplicate(rumor: Rumor, from: Address): void {
-    this.#updateRound()
-    this.#sendFeedback(from, rumor.id, !this.#followsAnswers && this.#arrived.has(rumor.id))
+    this.updateRound()
+    this.sendFeedback(from, rumor.id, this.#arrived.has(rumor.id))
   }
 
   forget(ids: ReadonlyArray<number>): void {
-    for (const id of ids) this.#hot.delete(id)
-    this.#silentPeers.forget(ids)
+    for (const id of ids) this.hot.delete(id)
   }
 
-  #sendFeedback(to: Address, id: number, wasNew: boolean): void {
-    if (this.#settings.interest === "blind") return
-    const feedback = { _tag: "Feedback", strategy: kinds.rumorMongering } as const
-    const ids = packIds([id])
-    if (!wasNew) return this.#host.send(to, { ...feedback, known: ids })
-    this.#host.send(to, this.#followsAnswers ? { ...feedback, fresh: ids, exact: true } : { ...feedback, fresh: ids })
+  protected sendFeedback(to: Address, id: number, wasNew: boolean): void {
+    if (this.#settings.interest !== "blind") this.host.send(to, this.feedback(packIds([id]), wasNew))
+  }
+
+  protected feedback(ids: Uint8Array, wasNew: boolean): Of<"Feedback"> {
+    const strategy = kinds.rumorMongering
+    return wasNew ? { _tag: "Feedback", strategy, fresh: ids } : { _tag: "Feedback", strategy, known: ids }
   }
 
   // ---------------------------------------------------------------------------
@@ -164,10 +150,10 @@ class RumorMongering implements StrategyInstance {
   // ---------------------------------------------------------------------------
 
   receive(message: StrategyMessage, from: Address): void {
-    this.#updateRound()
+    this.updateRound()
     switch (message._tag) {
       case "Feedback":
-        return this.#onFeedback(message, from)
+        return this.onFeedback(message, from)
       case "Pull":
         return this.#onPull(message, from)
       case "Offer":
@@ -175,71 +161,50 @@ class RumorMongering implements StrategyInstance {
     }
   }
 
-  #onFeedback({ exact, fresh, known, refused }: Of<"Feedback">, from: Address): void {
+  protected onFeedback({ fresh, known, refused }: Of<"Feedback">, from: Address): void {
     for (const id of idsOf(fresh)) {
-      const hot = this.#hot.get(id)
+      const hot = this.hot.get(id)
       if (hot !== undefined) hot.wasNew = true
     }
     for (const id of idsOf(known)) {
-      const hot = this.#hot.get(id)
+      const hot = this.hot.get(id)
       if (hot !== undefined) hot.wasKnown = true
     }
-    const isExact = fresh === undefined || exact === true
-    if (this.#followsAnswers) this.#onAnswer([...idsOf(fresh), ...idsOf(known)], from, isExact)
     if (refused === undefined || !this.#offered.has(from)) return
     this.#offered.delete(from)
     if (this.#huntsLeft === 0) return
     this.#huntsLeft--
-    const [peer] = this.#host.selector.next(1)
+    const [peer] = this.host.selector.next(1)
     if (peer !== undefined) this.#contact(peer.address)
-  }
-
-  /**
-   * Counts an answer, and makes the next contact if this node was waiting for it.
-   *
-   * @param isExact false if the peer reports a rumor as fresh for a whole round. If such answers started contacts, this
-   *   node would keep pushing until that round ends
-   */
-  #onAnswer(ids: ReadonlyArray<number>, from: Address, isExact: boolean): void {
-    this.#silentPeers.remove(from, ids)
-    for (const id of ids) {
-      const hot = this.#hot.get(id)
-      if (hot !== undefined && this.#evaluateContacts(hot)) this.#hot.delete(id)
-    }
-    if (this.#awaited?.to !== from || !ids.includes(this.#awaited.id)) return
-    this.#awaited = undefined
-    const peer = isExact && this.#hot.size > 0 ? this.#nextPeer(from) : undefined
-    if (peer === undefined) return
-    for (const hot of this.#nextRumors()) if (!hot.rumor.isLarge) this.#push(peer.address, hot)
   }
 
   #onPull({ have }: Of<"Pull">, from: Address): void {
     const isAnswerToOffer = this.#pushes && this.#offered.delete(from)
     if (!isAnswerToOffer && !this.#tryAccept(from)) {
       if (this.#settings.connectionLimit !== Infinity) {
-        this.#host.send(from, { _tag: "Feedback", strategy: kinds.rumorMongering, refused: packIds([]) })
+        this.host.send(from, { _tag: "Feedback", strategy: kinds.rumorMongering, refused: packIds([]) })
       }
       return
     }
     const known = new IdSet(idsOf(have))
-    for (const hot of this.#nextRumors()) if (!known.has(hot.rumor.id)) this.#push(from, hot)
+    for (const hot of this.nextRumors()) if (!known.has(hot.rumor.id)) this.push(from, hot)
   }
 
   #onOffer({ ids }: Of<"Offer">, from: Address): void {
     const strategy = kinds.rumorMongering
-    if (!this.#tryAccept(from)) return this.#host.send(from, { _tag: "Feedback", strategy, refused: ids })
+    if (!this.#tryAccept(from)) return this.host.send(from, { _tag: "Feedback", strategy, refused: ids })
     if (this.#pulls) {
       const offered = new IdSet(idsOf(ids))
-      for (const hot of this.#nextRumors()) if (!offered.has(hot.rumor.id)) this.#push(from, hot)
+      for (const hot of this.nextRumors()) if (!offered.has(hot.rumor.id)) this.push(from, hot)
     }
-    this.#host.send(from, { _tag: "Pull", strategy })
+    this.host.send(from, { _tag: "Pull", strategy })
   }
 
   /** Returns whether this node accepts another contact from a peer in this round. */
   #tryAccept(from: Address): boolean {
     if (this.#accepted.count >= this.#settings.connectionLimit) return false
     if (this.#accepted.take(from)) return true
-    this.#host.drop("TooManyPulls")
+    this.host.drop("TooManyPulls")
     return false
   }
 
@@ -248,37 +213,31 @@ class RumorMongering implements StrategyInstance {
   // ---------------------------------------------------------------------------
 
   onRound(): boolean {
-    this.#updateRound()
-    this.#awaited = undefined
-    const repetition = this.#silentPeers.takeRepetition(this.#round)
-    if (repetition !== undefined) this.#host.announce(repetition.to, repetition.rumors)
-    if (this.#pulls || this.#hot.size > 0) {
+    this.updateRound()
+    if (this.#pulls || this.hot.size > 0) {
       this.#huntsLeft = this.#settings.hunting
-      const [peer] = this.#host.selector.next(1)
+      const [peer] = this.host.selector.next(1)
       if (peer !== undefined) this.#contact(peer.address)
     }
-    return this.#pulls || this.#hot.size > 0 || !this.#silentPeers.isEmpty
+    return this.#pulls || this.hot.size > 0
   }
 
   /** Ends the previous round if a new one has begun. */
-  #updateRound(): void {
-    const { round } = this.#host
+  protected updateRound(): void {
+    const { round } = this.host
     if (round === this.#round) return
     this.#round = round
     this.#arrived.clear()
     this.#accepted.reset()
     this.#offered.clear()
-    for (const [id, hot] of this.#hot) {
-      const hasLostInterest = this.#evaluateContacts(hot)
-      if (hasLostInterest) this.#hot.delete(id)
+    for (const [id, hot] of this.hot) {
+      const hasLostInterest = this.evaluateContacts(hot)
+      if (hasLostInterest) this.hot.delete(id)
     }
   }
 
-  /**
-   * Evaluates and resets the contacts of the previous round, or the one that has just been answered. Returns whether the
-   * node should stop spreading the rumor.
-   */
-  #evaluateContacts(hot: HotRumor): boolean {
+  /** Evaluates and resets the contacts with a rumor. Returns whether the node should stop spreading it. */
+  protected evaluateContacts(hot: HotRumor): boolean {
     const { interest, k, stop } = this.#settings
     const { isSent, rumor, wasKnown, wasNew } = hot
     hot.isSent = false
@@ -293,60 +252,47 @@ class RumorMongering implements StrategyInstance {
       // that too: such a rumor is only announced, and a peer that already has it does not respond.
       if (!wasKnown && !(rumor.isLarge && isSent)) return false
     } else if (!isSent) return false
-    if (stop === "coin") return this.#host.random.nextDoubleUnsafe() * k < 1
+    if (stop === "coin") return this.host.random.nextDoubleUnsafe() * k < 1
     hot.counter++
     return hot.counter >= k
   }
 
   #contact(to: Address): void {
     const strategy = kinds.rumorMongering
-    const rumors = this.#pushes ? this.#nextRumors() : []
+    const rumors = this.#pushes ? this.nextRumors() : []
     const ids = rumors.map(({ rumor }) => rumor.id)
     if (this.#settings.connectionLimit !== Infinity && this.#offered.size < maxOffers) {
       // the peer answers with `Pull` or `Feedback`
       this.#offered.add(to)
       if (this.#pushes && (ids.length > 0 || this.#pulls)) {
-        return this.#host.send(to, { _tag: "Offer", strategy, ids: packIds(ids) })
+        return this.host.send(to, { _tag: "Offer", strategy, ids: packIds(ids) })
       }
     }
-    for (const hot of rumors) this.#push(to, hot)
+    for (const hot of rumors) this.push(to, hot)
     if (!this.#pulls) return
-    this.#host.send(to, ids.length === 0 ? { _tag: "Pull", strategy } : { _tag: "Pull", strategy, have: packIds(ids) })
+    this.host.send(to, ids.length === 0 ? { _tag: "Pull", strategy } : { _tag: "Pull", strategy, have: packIds(ids) })
   }
 
-  /** Chooses a peer. If the node follows answers, and draws the peer that it has just heard from, it draws once more. */
-  #nextPeer(heardFrom: Address | undefined): Peer | undefined {
-    const [peer] = this.#host.selector.next(1)
-    const hasRumor = this.#followsAnswers && peer !== undefined && peer.address === heardFrom
-    return hasRumor ? this.#host.selector.next(1)[0] : peer
-  }
-
-  #push(to: Address, hot: HotRumor): void {
-    const { rumor } = hot
+  protected push(to: Address, hot: HotRumor): void {
     hot.isSent = true
-    // A peer does not answer the announcement of a large rumor that it has.
-    if (this.#followsAnswers && !rumor.isLarge) {
-      this.#awaited = { to, id: rumor.id }
-      this.#silentPeers.onPush(to, rumor, this.#round)
-    }
-    this.#host.push(to, rumor)
+    this.host.push(to, hot.rumor)
   }
 
   /**
    * Returns the rumors for the next contact. If the option `eager` is off, a rumor waits until the round after its
    * arrival.
    */
-  #nextRumors(): Array<HotRumor> {
+  protected nextRumors(): Array<HotRumor> {
     const rumors: Array<HotRumor> = []
-    for (const hot of this.#hot.values()) {
+    for (const hot of this.hot.values()) {
       if (!this.#settings.eager && hot.arrivedIn === this.#round) continue
       rumors.push(hot)
       if (rumors.length === maxPerContact) break
     }
-    if (rumors.length < this.#hot.size) {
+    if (rumors.length < this.hot.size) {
       // Setting a key again moves it to the end of a `RecentMap`, so the next contact begins with the other rumors.
       for (const hot of rumors) {
-        this.#hot.set(hot.rumor.id, hot)
+        this.hot.set(hot.rumor.id, hot)
       }
     }
     return rumors
