@@ -11,7 +11,7 @@ afterEach(() => vi.unstubAllEnvs())
 const startSeeds = (parts?: Layer.Layer<never>): number =>
   Simulation.runSync(
     { nodes: 2, gossip: { seeds: ["n0", "n1"] }, parts },
-    Effect.fnUntraced(function*(sim) {
+    Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       yield* sim.on("n0", Readiness.Readiness.use((readiness) => readiness.await))
       yield* sim.on("n0", GossipHttp.makeGuard())
       return Math.round(sim.now() / 1000)

@@ -35,7 +35,6 @@ export class Builds {
     return this.#all.values().some(isStopping)
   }
 
-  /** The node stops right after its last application. If only one of two stops, the node keeps running for the other. */
   areAllStopping(): boolean {
     return this.#all.size > 0 && this.#all.values().every(isStopping)
   }

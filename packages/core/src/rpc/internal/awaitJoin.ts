@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import { areApplicationsStopping } from "../../node/inService.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import { Readiness } from "../../node/Readiness.ts"
 
@@ -13,7 +14,7 @@ const awaitJoin: (
   readiness: Option.Option<Readiness["Service"]>
 ) => Effect.Effect<Result.Result<void, string>> = Effect.fnUntraced(function*(lifecycle, node, readiness) {
   // A call in a finalizer must not hold the stop up.
-  if (Option.exists(readiness, ({ builds }) => builds.areAllStopping())) return Result.fail("its application stops")
+  if (Option.exists(readiness, areApplicationsStopping)) return Result.fail("its application stops")
   const refusal = Deferred.makeUnsafe<never, string>()
   yield* lifecycle.onRefusal((problem) => {
     if (problem !== undefined) Deferred.doneUnsafe(refusal, Effect.fail(problem))
