@@ -129,6 +129,61 @@ it("a returned call waits anew for a member, although it has waited for its firs
     })
   ))
 
+it("a returned call goes to a member that it could not reach at first", () =>
+  simulatePool(
+    { workers: 2, concurrency: 1 },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.inject(Fault.rejectTcp(["w1"], { for: "500 millis" }))
+      const failures = yield* submit(sim, { count: 10, call: (pool, id) => toAny(pool, { id, millis: 3000 }) })
+      yield* sim.advance("5 seconds")
+      yield* sim.stop("w0")
+      assert.deepStrictEqual(yield* Fiber.join(failures), [])
+    })
+  ))
+
+it("a stopping worker stays until a slow caller has read that its calls are returned", () =>
+  simulatePool(
+    { workers: 2, concurrency: 1 },
+    Effect.fnUntraced(function*(sim) {
+      const failures = yield* submit(sim, { count: 10, call: (pool, id) => toAny(pool, { id, millis: 500 }) })
+      yield* sim.advance(100)
+      yield* Effect.forkScoped(sim.stop("w0"))
+      // The running call has its answer, and the others are not returned yet.
+      yield* sim.advance(700)
+      yield* sim.inject(Fault.blockTcp(["w0"], { for: "6 seconds" }))
+      assert.deepStrictEqual(yield* Fiber.join(failures), [])
+    })
+  ))
+
+it.each(["is answered", "times out"])(
+  "a stop with returned calls ends soon after the last call %s",
+  (end) =>
+    simulatePool(
+      { workers: 2, concurrency: 1 },
+      Effect.fnUntraced(function*(sim) {
+        const millis = end === "is answered" ? 2000 : 1e9
+        const call = (pool: Pool, id: number) => Effect.timeout(toAny(pool, { id, millis }), "3 seconds")
+        yield* submit(sim, { count: 10, call })
+        yield* sim.advance(100)
+        const start = sim.now()
+        yield* sim.stop("w0")
+        assert.isBelow(sim.now() - start, 4000)
+      })
+    )
+)
+
+it("a stop ends although uninterruptible calls still wait for a slot when its time is up", () =>
+  simulatePool(
+    { workers: 1, concurrency: 1 },
+    Effect.fnUntraced(function*(sim) {
+      yield* submit(sim, { count: 5, call: (pool, id) => pool.toAny(atW0).Uninterruptible({ id, millis: 8000 }) })
+      yield* sim.advance(100)
+      const stop = yield* Effect.forkScoped(sim.stop("w0"))
+      yield* sim.advance("45 seconds")
+      assert.deepStrictEqual(stop.pollUnsafe(), Exit.void)
+    })
+  ))
+
 it("when its time is up, the last worker reports the waiting calls as not run", () =>
   simulatePool(
     { workers: 1, concurrency: 1 },
@@ -139,6 +194,7 @@ it("when its time is up, the last worker reports the waiting calls as not run", 
       const reasons = (yield* Fiber.join(failures)).map(({ error }) => /Socket\w+Error/.exec(error)?.[0])
       assert.deepStrictEqual(reasons, ["SocketCloseError", "SocketOpenError", "SocketOpenError", "SocketOpenError"])
       assert.deepStrictEqual(runs.ids(), [0, 1])
+      assert.match(runs.logs.lines[0]!, /interrupts 1 call /)
     })
   ))
 
@@ -207,6 +263,18 @@ describe("a busy worker", () => {
       })
     ))
 
+  it("begins few of the waiting calls of a batch that is cancelled", () =>
+    simulatePool(
+      { workers: 1, concurrency: 1 },
+      Effect.fnUntraced(function*(sim, runs) {
+        const batch = yield* submit(sim, { count: 100, call: (pool, id) => toAny(pool, { id, millis: 1000 }) })
+        yield* sim.advance(500)
+        yield* Fiber.interrupt(batch)
+        yield* sim.advance(500)
+        assert.isBelow(runs.begun.length, 20)
+      })
+    ))
+
   it.each(["times out", "is killed"])(
     "forgets the waiting calls of a caller that %s",
     (end) =>
@@ -256,25 +324,62 @@ it("the middleware of a returned call runs once, and a handler does not see the 
   assert.deepStrictEqual([...headerNames], ["gossip-caller"])
 })
 
-it("a call that is cancelled while its payload is decoded frees its slot", () => {
-  const slowly = SchemaGetter.transformEffect((millis: number) => Effect.as(Effect.sleep(500), millis))
-  const Millis = Schema.Finite.pipe(Schema.decode({ decode: slowly, encode: SchemaGetter.passthrough() }))
-  class Slow extends RpcGroup.make(Rpc.make("Sleep", { payload: { millis: Millis } })) {}
-  const Worker = Layer.provide(
-    MemberRpc.layerPool("slow", Slow, { concurrency: 1 }),
-    Slow.toLayer({ Sleep: ({ millis }) => Effect.sleep(millis) })
-  )
-  Simulation.runSync(
-    { nodes: 1, layer: Worker },
-    Effect.fnUntraced(function*(sim) {
-      const pool = yield* sim.on("n0", MemberRpc.pool("slow", Slow))
-      const sleep = (millis: number) => pool.toAny().Sleep({ millis })
-      // The slot is free again after 1 s, and the next payload is decoded 0.5 s later.
-      yield* sim.on("n0", pool.toAny().Sleep({ millis: 1000 }, { discard: true }))
-      yield* sim.on("n0", Effect.timeoutOption(sleep(1e9), 1250))
-      yield* sim.on("n0", Effect.timeout(sleep(0), "2 seconds"))
-    })
-  )
+describe("a waiting call whose payload takes long to decode", () => {
+  const slowly = SchemaGetter.transformEffect((millis: number) => Effect.as(Effect.sleep(millis), millis))
+  const Delay = Schema.Finite.pipe(Schema.decode({ decode: slowly, encode: SchemaGetter.passthrough() }))
+  class Slow extends RpcGroup.make(Rpc.make("Sleep", { payload: { decoding: Delay, millis: Schema.Finite } })) {}
+
+  /** Fills all slots for 1 s, and then runs the calls. */
+  const whileBusy = <E>(
+    concurrency: number,
+    calls: (pool: MemberRpc.Pool<RpcGroup.Rpcs<typeof Slow>>) => Effect.Effect<unknown, E>
+  ): void => {
+    const Worker = Layer.provide(
+      MemberRpc.layerPool("slow", Slow, { concurrency }),
+      Slow.toLayer({ Sleep: ({ millis }) => Effect.sleep(millis) })
+    )
+    Simulation.runSync(
+      { nodes: 1, layer: Worker },
+      Effect.fnUntraced(function*(sim) {
+        const pool = yield* sim.on("n0", MemberRpc.pool("slow", Slow))
+        const occupy = pool.toAny().Sleep({ decoding: 0, millis: 1000 }, { discard: true })
+        yield* sim.on("n0", Effect.replicateEffect(occupy, concurrency))
+        yield* sim.on("n0", calls(pool))
+      })
+    )
+  }
+
+  it.each([500, 1e9])("frees its slot when it is cancelled (%i ms)", (decoding) =>
+    whileBusy(
+      1,
+      Effect.fnUntraced(function*(pool) {
+        yield* Effect.timeoutOption(pool.toAny().Sleep({ decoding, millis: 1e9 }), 1250)
+        yield* Effect.sleep(500)
+        const next = pool.toAny().Sleep({ decoding: 0, millis: 100 })
+        yield* Effect.timeout(Effect.all([next, next], { concurrency: 2 }), "2 seconds")
+      })
+    ))
+
+  it("leaves the other slots to later calls", () =>
+    whileBusy(
+      2,
+      Effect.fnUntraced(function*(pool) {
+        yield* Effect.forkChild(pool.toAny().Sleep({ decoding: 1e9, millis: 0 }))
+        yield* Effect.sleep(100)
+        yield* Effect.timeout(pool.toAny().Sleep({ decoding: 0, millis: 0 }), "2 seconds")
+      })
+    ))
+
+  it("reserves its slot, so that no later call overtakes it", () =>
+    whileBusy(
+      1,
+      Effect.fnUntraced(function*(pool) {
+        const slow = yield* Effect.forkChild(pool.toAny().Sleep({ decoding: 500, millis: 0 }))
+        yield* Effect.sleep(100)
+        yield* pool.toAny().Sleep({ decoding: 0, millis: 100 })
+        assert.deepStrictEqual(slow.pollUnsafe(), Exit.void)
+      })
+    ))
 })
 
 it("with limits, streams and `discard`, random faults make no call hang, run twice, or falsely count as not run", () => {

@@ -13,6 +13,7 @@
  * A request is held if its caller has marked it as movable, and its RPC has run here without ever forking.
  */
 import * as Effect from "effect/Effect"
+import type * as Fiber from "effect/Fiber"
 import type * as Headers from "effect/http/Headers"
 import * as Latch from "effect/Latch"
 
@@ -39,6 +40,8 @@ export class Backlog {
   readonly #doesAnyMemberStay: () => boolean
   #running = 0
   readonly #waiting = new Set<Held | Called>()
+  /** The held calls that Effect's server is decoding, which can take any time. Each reserves a slot. */
+  readonly #starting = new Map<Held, Fiber.Fiber<void>>()
   readonly #changed = Latch.makeUnsafe()
   /** Whether an RPC has ever forked, by its tag. An RPC has no entry until its function has returned once. */
   readonly #hasForked = new Map<string, boolean>()
@@ -69,6 +72,7 @@ export class Backlog {
   /** Removes a call whose caller no longer waits. */
   remove(call: Held): void {
     this.#waiting.delete(call)
+    this.#starting.get(call)?.interruptUnsafe()
   }
 
   /** Lets a handler wait for a slot, unless it has forked. The slot is free again when the handler's fiber has ended. */
@@ -119,20 +123,29 @@ export class Backlog {
 
   #startNext(): Effect.Effect<unknown> {
     const [next] = this.#waiting
-    if (next === undefined || !this.#hasFreeSlot()) {
+    if (next === undefined || !this.#hasFreeSlot(this.#starting.size)) {
       this.#changed.closeUnsafe()
       // If a caller cancels a batch, the cancellation of the next call arrives together with the one that has freed the slot.
       return Effect.andThen(this.#changed.await, Effect.yieldNow)
     }
     this.#waiting.delete(next)
-    // Effect's server answers a request that it cannot take with an interruption, which must not end `run`.
-    if (next._tag === "Held") return Effect.exit(next.start)
+    if (next._tag === "Held") return this.#start(next)
     this.#running++
     return next.hasSlot.open
   }
 
-  #hasFreeSlot(): boolean {
-    return this.#running + 1 <= this.#limit
+  #start(call: Held): Effect.Effect<void> {
+    return Effect.map(Effect.forkChild(call.start, { startImmediately: true }), (fiber) => {
+      this.#starting.set(call, fiber)
+      fiber.addObserver(() => {
+        this.#starting.delete(call)
+        this.wake()
+      })
+    })
+  }
+
+  #hasFreeSlot(reserved = 0): boolean {
+    return this.#running + reserved + 1 <= this.#limit
   }
 
   readonly #freeSlot = (): void => {
