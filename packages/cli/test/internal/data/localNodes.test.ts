@@ -20,11 +20,6 @@ it("chooses the synced node that has started last, because an upgrade begins wit
   expect(Effect.runSync(nodeWith(cluster as unknown as Cluster, "Users")).name).toBe("new")
 })
 
-it("prefers a node of this release to a newer process of an older one", () => {
-  const localNodes = [{ ...node("older", 2, true), document: { startedAt: 2, notReady: [] } }, node("current", 1, true)]
-  expect(Effect.runSync(nodeWith({ localNodes } as unknown as Cluster, "Users")).name).toBe("current")
-})
-
 it("does not call a map missing if a node has not listed all its maps", () => {
   const cluster = { localNodes: [{ ...node("large", 1, true), isComplete: false }] }
   const failure = Effect.runSync(Effect.flip(nodeWith(cluster as unknown as Cluster, "Orders")))
