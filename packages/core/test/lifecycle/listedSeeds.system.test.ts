@@ -182,11 +182,12 @@ it.simulation("a deploy to other ports works if the seeds list both ports", {
 
 describe("a node with `existing` that reads a map at its start", () => {
   /** Starts the seeds after the given seconds. Returns how the start of the node has ended, and the seconds until then. */
-  const startBeforeSeeds = (seconds: number): [string, number] => {
+  const startBeforeSeeds = (seconds: number, secondsToBuild = 0): [string, number] => {
+    const slowLayer = Layer.provideMerge(Layer.effectDiscard(Effect.sleep(secondsToBuild * 1000)), layer)
     const gossip = ({ name }: Simulation.SimulatedNode) =>
       ({ seeds: ["n0", "n1"], initialClusterState: name === "n2" ? "existing" : "unknown" }) as const
     return Simulation.runSync(
-      { nodes: 3, start: false, layer, parts: Production, gossip },
+      { nodes: 3, start: false, layer: slowLayer, parts: Production, gossip },
       Effect.fnUntraced(function*(sim) {
         const startSeeds = Effect.forEach(["n0", "n1"], (name) => sim.start(name), { concurrency: 2 })
         yield* Effect.forkScoped(Effect.delay(startSeeds, seconds * 1000))
@@ -198,6 +199,10 @@ describe("a node with `existing` that reads a map at its start", () => {
 
   it.each([0, 2, 25])("outlasts the wait of seeds that start %i s later", (seconds) => {
     assert.strictEqual(startBeforeSeeds(seconds)[0], "started")
+  })
+
+  it.each([0.5, 20])("outlasts seeds that build their layers for %d s after their wait", (secondsToBuild) => {
+    assert.strictEqual(startBeforeSeeds(0, secondsToBuild)[0], "started")
   })
 
   it("fails after `joinTimeout` if no seed answers", () => {
