@@ -37,6 +37,7 @@ verifyDepsBeforeRun: install
 
 allowBuilds:
   dprint: true
+  protobufjs: false
 
 # Run on whatever version of pnpm was called, and keep its own packages out of the lock file.
 pmOnFail: ignore

@@ -72,6 +72,19 @@ describe("pnpm bench", () => {
     assert.isAbove(row.now, 0)
   })
 
+  it("calls prints a row for each side", () => {
+    const { status, stderr, stdout } = bench("calls", "--only", "stream", "--rounds", "1", "--json")
+    assert.strictEqual(status, 0, stderr)
+    const { rows } = JSON.parse(stdout.trim().split("\n").at(-1)!) as {
+      readonly rows: ReadonlyArray<{ readonly side: string; readonly cpuMicros: number }>
+    }
+    assert.includeMembers(rows.filter(({ cpuMicros }) => cpuMicros > 0).map(({ side }) => side), [
+      "pool",
+      "effect",
+      "grpc"
+    ])
+  })
+
   it("memberlist says what to install if Go is missing", () => {
     const { output, status } = runSync(process.execPath, [main, "memberlist"], withoutPrograms)
     assert.strictEqual(status, 1)
