@@ -76,3 +76,16 @@ it.simulation(
       }
     })
 )
+
+it.simulation(
+  "the methods of a client can be listed, spread and destructured",
+  { nodes: 1, layer: Server },
+  (sim) =>
+    Effect.gen(function*() {
+      const methods = (yield* sim.on("n0", MemberRpc.client(Admin))).to("n0")
+      assert.deepStrictEqual(Object.keys(methods), ["RevokeSessions"])
+      const { RevokeSessions } = { ...methods }
+      assert.deepStrictEqual(yield* sim.on("n0", Effect.exit(RevokeSessions())), Exit.void)
+      assert.strictEqual(yield* Effect.promise(async () => methods), methods)
+    })
+)
