@@ -1,31 +1,14 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, FileSystem, Layer, Schedule } from "effect"
-import { FetchHttpClient, HttpClient } from "effect/http"
+import { Effect, Layer, Schedule } from "effect"
+import { FetchHttpClient } from "effect/http"
 import * as Path from "node:path"
-import { start } from "../support/processes.ts"
+import * as Cluster from "./cluster.ts"
 
 const main = Path.join(import.meta.dirname, "application.ts")
 
-const startNode = Effect.fnUntraced(function*(name: string, seeds = "") {
-  const fs = yield* FileSystem.FileSystem
-  const client = yield* HttpClient.HttpClient
-  const process = yield* start(main, [], {
-    GOSSIP_NAME: name,
-    GOSSIP_PORT: "0",
-    GOSSIP_ADVERTISE: "127.0.0.1",
-    GOSSIP_SEEDS: seeds,
-    GOSSIP_DIRECTORY: yield* fs.makeTempDirectoryScoped(),
-    PORT: "0"
-  })
-  const [, port] = yield* process.wrote(/Listening on http:[^"]+:(\d+)"/)
-  const get = (path: string) =>
-    Effect.flatMap(client.get(`http://127.0.0.1:${port}${path}`), (response) => response.text)
-  return { ...process, get }
-})
-
 /** Repeats a request until its response contains the given string. */
-const until = <E>(response: Effect.Effect<string, E>, text: string) =>
+const until = <E, R>(response: Effect.Effect<string, E, R>, text: string) =>
   Effect.repeat(response, { until: (body) => body.includes(text), schedule: Schedule.spaced("100 millis") })
 
 describe("the application of the upgrade test", () => {
@@ -33,13 +16,14 @@ describe("the application of the upgrade test", () => {
     "the other processes report a killed process as dead in their logs, /members and /metrics",
     () =>
       Effect.gen(function*() {
-        const a = yield* startNode("a")
-        const address = /"address":"([^"]+)"/.exec(yield* a.get("/members"))![1]!
-        const [b, c] = yield* Effect.all([startNode("b", address), startNode("c", address)], { concurrency: 2 })
-        for (const { get } of [a, b, c]) yield* until(get("/metrics"), `status="Alive"} 3`)
-        yield* c.signal("SIGKILL")
-        for (const { get, wrote } of [a, b]) {
-          const [line] = yield* wrote(/^.*member c at \S+ died\b.*$/m)
+        const names = ["a", "b", "c"]
+        const cluster = yield* Cluster.make(names)
+        const nodes = yield* Effect.forEach(names, (name) => cluster.start(name, main), { concurrency: "unbounded" })
+        for (const node of nodes) yield* until(Cluster.request(node, "GET", "/metrics"), `status="Alive"} 3`)
+        yield* nodes[2]!.signal("SIGKILL")
+        for (const node of nodes.slice(0, 2)) {
+          const get = (path: string) => Cluster.request(node, "GET", path)
+          const [line] = yield* node.wrote(/^.*member c at \S+ died\b.*$/m)
           const { annotations, level } = JSON.parse(line)
           assert.deepInclude(annotations, { event: "Died", member: "c" })
           assert.strictEqual(level, "INFO")
