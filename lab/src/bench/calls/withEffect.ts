@@ -4,7 +4,7 @@ import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { NodeGossip } from "@effect-gossip/node"
 import * as NodeSocket from "@effect/platform-node/NodeSocket"
 import * as NodeSocketServer from "@effect/platform-node/NodeSocketServer"
-import { Effect, Layer, ManagedRuntime, Schedule, Schema, Scope, Stream } from "effect"
+import { Effect, Layer, ManagedRuntime, References, Schedule, Schema, Scope, Stream } from "effect"
 import { Rpc, RpcClient, type RpcClientError, RpcGroup, RpcSerialization, RpcServer } from "effect/rpc"
 import { type Client, elementsOf, host, type Job, type Program } from "./orders.ts"
 
@@ -29,7 +29,9 @@ const toClient = (methodsFor: (job: Job) => Methods): Client => ({
 
 /** Runs an effect with a layer. Both stay open until the process ends. */
 const keepOpen = <A, R, E>(layer: Layer.Layer<R, E>, effect: Effect.Effect<A, never, R | Scope.Scope>): Promise<A> =>
-  ManagedRuntime.make(layer).runPromise(Scope.provide(effect, Scope.makeUnsafe()))
+  ManagedRuntime.make(Layer.provide(layer, Layer.succeed(References.MinimumLogLevel, "Warn"))).runPromise(
+    Scope.provide(effect, Scope.makeUnsafe())
+  )
 
 /** The key comes from `GOSSIP_KEYS`. */
 const node = (ports: ReadonlyArray<number>, port: number) =>

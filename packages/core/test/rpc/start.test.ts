@@ -86,6 +86,6 @@ it.simulation(
       assert.deepStrictEqual(Object.keys(methods), ["RevokeSessions"])
       const { RevokeSessions } = { ...methods }
       assert.deepStrictEqual(yield* sim.on("n0", Effect.exit(RevokeSessions())), Exit.void)
-      assert.strictEqual(yield* Effect.promise(async () => methods), methods)
+      assert.isUndefined(Reflect.get(methods, "then"))
     })
 )
