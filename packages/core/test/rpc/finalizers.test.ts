@@ -1,4 +1,4 @@
-/** Processes that hand their items over in a finalizer, as `docs/reference/membership.md` describes. */
+/** Processes that hand their items over in a finalizer, with `layerServer`. Unlike a pool, it takes calls until its own layer closes. */
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
