@@ -10,27 +10,28 @@ import { Flights, looks } from "./Flights.tsx"
 import { middleOf, neighbour, place, type Point } from "./layout.ts"
 
 /** How a node is drawn. In the view of a crash, the opinion of a node about the crashed node decides. */
-type Look = NodeState | "Missed" | Exclude<Opinion, "Alive">
+type Look = NodeState | Exclude<Opinion, "Alive">
 
 /** The looks of a view, with their titles. */
 type Titles = { readonly [Name in Look]?: string }
 
 const titlesOf = ({ detector, view }: Settings): Titles =>
-  view === "spread" ? { Waiting: "running", Informed: "has the message", Missed: "missed", Killed: "killed" } : {
-    Waiting: "running",
-    Suspect: `says ${detectors[detector].suspect}`,
-    Dead: `says ${detectors[detector].dead}`,
-    Killed: "killed"
-  }
+  view === "spread" ?
+    { Waiting: "running", Informed: "has the message", Missed: "missed", Restarted: "restarted", Killed: "killed" } :
+    {
+      Waiting: "running",
+      Suspect: `says ${detectors[detector].suspect}`,
+      Dead: `says ${detectors[detector].dead}`,
+      Killed: "killed"
+    }
 
 const arrowsOf = ({ detector, method, view }: Settings): ReadonlyArray<Flight["kind"]> =>
   view === "crash"
     ? ["Unanswered", ...detector === "swim" ? ["Request" as const] : [], "Suspicion", "Verdict"]
     : ["New", "Lost", "Known", ...method === "default" ? ["Announcement" as const] : [], "Request"]
 
-const lookOf = ({ crash, nodes, spread }: Frame, node: number): Look => {
+const lookOf = ({ crash, nodes }: Frame, node: number): Look => {
   if (nodes[node] !== "Waiting") return nodes[node]!
-  if (spread?.state === "Stopped" || spread?.repairedFrom !== undefined) return "Missed"
   const opinion = crash?.observations.get(node)?.opinion ?? "Alive"
   return opinion === "Alive" ? "Waiting" : opinion
 }

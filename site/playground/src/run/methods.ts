@@ -2,11 +2,12 @@
 import type * as Broadcast from "@effect-gossip/core/Broadcast"
 import * as DirectMailWithRepair from "@effect-gossip/core/DirectMailWithRepair"
 import * as PeerSelection from "@effect-gossip/core/PeerSelection"
-import { Strategy } from "@effect-gossip/core/Strategy"
+import { Strategy, type StrategyInstance } from "@effect-gossip/core/Strategy"
 import * as Layer from "effect/Layer"
 import * as Strategies from "../../../../lab/src/epidemics/strategies.ts"
 import * as Theory from "../../../../lab/src/epidemics/theory.ts"
 import { Pacing } from "../../../../packages/core/src/broadcast/internal/pacing.ts"
+import { RumorMongering } from "../../../../packages/core/src/broadcast/internal/strategies/rumorMongering.ts"
 import type { Settings } from "./scenario.ts"
 
 const strategyOf = ({ k, method, mode }: Settings): Strategies.StrategySetting =>
@@ -23,10 +24,23 @@ export const hasRounds = ({ method }: Settings): boolean => method !== "default"
 const antiEntropyOf = ({ method, mode }: Settings) =>
   Strategies.antiEntropyOptions({ mode: method === "anti-entropy" ? mode : "pull", settling: 0 })
 
+const observed = (strategy: Strategy, onInstance: (instance: StrategyInstance) => void): Strategy => ({
+  ...strategy,
+  make: (host) => {
+    const instance = strategy.make(host)
+    onInstance(instance)
+    return instance
+  }
+})
+
 /** Makes a node use the chosen method. With direct mail and rumors, anti-entropy runs only during a repair. */
-export const layer = (settings: Settings, isRepairing: () => boolean): Layer.Layer<never> =>
+export const layer = (
+  settings: Settings,
+  isRepairing: () => boolean,
+  onInstance: (instance: StrategyInstance) => void
+): Layer.Layer<never> =>
   !hasRounds(settings) ? Layer.orDie(DirectMailWithRepair.layer()) : Layer.mergeAll(
-    Layer.succeed(Strategy, Strategies.make(strategyOf(settings))),
+    Layer.succeed(Strategy, observed(Strategies.make(strategyOf(settings)), onInstance)),
     PeerSelection.layerUniform,
     Layer.succeed(Pacing, {
       phase: 0,
@@ -41,11 +55,17 @@ export const broadcast = (settings: Settings): Broadcast.Options => ({
   ...hasRounds(settings) && { antiEntropy: antiEntropyOf(settings) }
 })
 
-/** Returns the number of rounds without a copy after which a message counts as stopped. Anti-entropy never stops. */
-export const quietRounds = (settings: Settings): number =>
-  settings.method === "anti-entropy" || settings.method === "default"
-    ? Infinity
-    : Strategies.quietRounds[Strategies.polls(strategyOf(settings)) ? "polling" : "silent"]
+/** Returns whether a node with this strategy will still send a message that it has. Anti-entropy never stops. */
+export const isSending = (
+  { method }: Settings,
+  instance: StrategyInstance | undefined,
+  publishedAt: number
+): boolean => {
+  if (method === "anti-entropy" || method === "default") return true
+  // The network does not show whether a node still spreads a rumor: with `pull`, it is silent until a peer asks.
+  return instance instanceof RumorMongering &&
+    [...instance["hot"].values()].some(({ rumor }) => rumor.publishedAt >= publishedAt)
+}
 
 /**
  * Returns the expected number of nodes with the message after each of the first rounds, from round 0 on. The default

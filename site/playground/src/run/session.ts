@@ -4,6 +4,7 @@ import * as Heartbeat from "@effect-gossip/core/Heartbeat"
 import { Membership } from "@effect-gossip/core/Membership"
 import * as Overview from "@effect-gossip/core/Overview"
 import { Status } from "@effect-gossip/core/Status"
+import type { StrategyInstance } from "@effect-gossip/core/Strategy"
 import * as Swim from "@effect-gossip/core/Swim"
 import * as Topic from "@effect-gossip/core/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
@@ -24,9 +25,9 @@ import { type Crash, CrashWatcher, type Observation } from "./crash.ts"
 import type { Flight } from "./flights.ts"
 import * as Methods from "./methods.ts"
 import { type Action, hopMillis, maxSteps, maxTicks, nameOf, type Scenario, type Step, tickMillis } from "./scenario.ts"
-import { type Spread, SpreadWatcher } from "./spread.ts"
+import { type RunningState, type Spread, SpreadWatcher } from "./spread.ts"
 
-export type NodeState = "Waiting" | "Informed" | "Killed"
+export type NodeState = RunningState | "Killed"
 
 /** The state of a run at the end of a tick. */
 export interface Frame {
@@ -80,13 +81,15 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
   let witnesses: ReadonlyArray<number> = []
   const observers = new Map<number, Effect.Success<typeof makeObserver>>()
   const observer = (node: number) => Layer.effectDiscard(Effect.map(makeObserver, (read) => observers.set(node, read)))
+  const strategies = new Map<number, StrategyInstance>()
+  const isRepairing = (): boolean => watcher?.isRepairing === true
   let published = 0
   const subscriber = (node: number) =>
     Layer.effectDiscard(News.use(({ subscribe }) =>
       Effect.forkScoped(
         Stream.runForEach(
           Stream.unwrap(subscribe({ onGap: () => Effect.void })),
-          ({ payload }) => Effect.sync(() => payload === published && watcher?.heard.add(node))
+          ({ payload }) => Effect.sync(() => payload === published && watcher?.noteArrival(node))
         ),
         { startImmediately: true }
       )
@@ -102,7 +105,8 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
       gossip: { seeds: ["playground"], ...!showsCrash && { broadcast: Methods.broadcast(settings) } },
       parts: showsCrash
         ? () => protocols[settings.detector]()
-        : Layer.merge(Swim.layer(), Methods.layer(settings, () => watcher?.isRepairing === true)),
+        : (_, node) =>
+          Layer.merge(Swim.layer(), Methods.layer(settings, isRepairing, (instance) => strategies.set(node, instance))),
       layer: (_, node) => Layer.provideMerge(Layer.merge(subscriber(node), observer(node)), News.layer)
     }).pipe(Effect.provideService(SimulatedNetwork.SimulatedNetwork, network))
     yield* sim.advance(roundMillis)
@@ -134,16 +138,17 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
     const name = nameOf(node)
     const isRunning = sim.running().includes(name)
     if (kind === "publish" && isRunning && !showsCrash) {
+      const unixTime = clock.currentTimeMillisUnsafe()
       watcher = new SpreadWatcher({
         number: ++published,
         origin: node,
-        nodes: sim.running().length,
+        running: sim.running().map((name) => names.indexOf(name)),
         indexes,
         at: sim.now(),
-        unixTime: clock.currentTimeMillisUnsafe(),
+        unixTime,
         currentCut: () => cut?.at,
         hasRounds: Methods.hasRounds(settings),
-        quietRounds: Methods.quietRounds(settings)
+        isSending: (holder) => Methods.isSending(settings, strategies.get(holder), unixTime)
       })
       yield* sim.on(name, News.use((news) => news.publish(published)))
     } else if (kind === "kill" && isRunning) {
@@ -156,7 +161,6 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
       }
     } else if (kind === "start" && !isRunning) {
       yield* sim.start(name)
-      watcher?.noteStart(node)
       if (crashWatcher?.node === node) crashWatcher = undefined
     } else if (kind === "repair") {
       watcher?.startRepair(sim.now())
@@ -179,7 +183,7 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
       yield* performDue
       for (let left = Math.min(ticks, maxTicks - tick); left > 0; left--) {
         yield* inside(sim.advance(Math.max(0, startedAt + ++tick * tickMillis - sim.now())))
-        watcher?.sample(sim.now(), sim.running().length)
+        watcher?.sample(sim.now())
         yield* sampleCrash
         yield* performDue
       }
@@ -194,8 +198,8 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
 
     frame: (): Frame => {
       const running = new Set(sim.running())
-      const stateOf = (name: string, node: number) =>
-        !running.has(name) ? "Killed" : watcher?.heard.has(node) ? "Informed" : "Waiting"
+      const stateOf = (name: string, node: number): NodeState =>
+        running.has(name) ? watcher?.stateOf(node) ?? "Waiting" : "Killed"
       return {
         tick,
         now: sim.now(),

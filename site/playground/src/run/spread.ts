@@ -5,23 +5,30 @@ import { roundMillis } from "../../../../lab/src/epidemics/strategies.ts"
 import { FlightLog, type OnEnd, type Sent } from "./flights.ts"
 import { hopMillis } from "./scenario.ts"
 
+/**
+ * The state of a running node. A `Restarted` node has started after the publication, so its topic does not deliver the
+ * message. A node that lacks the message is `Missed` once the method itself has given up.
+ */
+export type RunningState = "Waiting" | "Informed" | "Missed" | "Restarted"
+
 export interface Spread {
   /** Messages count from 1. */
   readonly number: number
   readonly origin: number
   /** Number of nodes that were running when the message was published. */
   readonly nodes: number
-  /** Number of running nodes with the message after each round, from round 0 on. The last round may be incomplete. */
+  /** Number of running nodes with the message after each round, from round 0 on. Only the current round can change. */
   readonly curve: ReadonlyArray<number>
-  readonly state: "Spreading" | "Complete" | "Stopped"
+  /** A `Stopped` message can be repaired. A `Lost` one is at no running node. */
+  readonly state: "Spreading" | "Repairing" | "Complete" | "Stopped" | "Lost"
+  /** The round of the curve in which the message has last reached a new node. */
+  readonly lastArrival: number
   /** The last round of the curve before the visitor has started anti-entropy. */
   readonly repairedFrom: number | undefined
-  /** The latest cut during which the message was published or sent, as the index of the first node on its second side. */
-  readonly cut: number | undefined
-  /** Whether a node on the other side of that cut has had the message, even if it was killed later. */
-  readonly hasCrossedCut: boolean
-  /** The running nodes that have started after the publication, and lack the message. They do not delay `Complete`. */
-  readonly restarted: ReadonlyArray<number>
+  /** Whether the current cut keeps the message from a node that lacks it. */
+  readonly isBlocked: boolean
+  /** Number of nodes that lack the message behind a cut which it has never crossed. That cut may have healed since. */
+  readonly cutOff: number
   readonly copies: number
   readonly requests: number
   readonly announcements: number
@@ -35,32 +42,39 @@ const requests: ReadonlySet<Wire.Tag> = new Set(["Pull", "RumorDigest", "IWant"]
 const rumorsOf = (message: Wire.Message) =>
   message._tag === "Rumor" ? [message] : message._tag === "PullResponse" ? message.rumors : []
 
-export interface Options extends Pick<Spread, "number" | "origin" | "nodes"> {
+export interface Options extends Pick<Spread, "number" | "origin"> {
+  readonly running: ReadonlyArray<number>
   /** The time of publication in milliseconds: since the start of the simulation, and as a Unix time. */
   readonly at: number
   readonly unixTime: number
   /** Without common rounds, the curve has a point for each {@link hopMillis}. */
   readonly hasRounds: boolean
-  readonly quietRounds: number
+  /** Returns whether the method will still send the message from this node, without a repair. */
+  readonly isSending: (node: number) => boolean
+  /** Returns the index of the first node on the second side, while the network is cut. */
   readonly currentCut: () => number | undefined
   readonly indexes: ReadonlyMap<Address, number>
 }
 
 export class SpreadWatcher {
-  /** The running nodes that have the message. */
-  readonly heard = new Set<number>()
   readonly flights: FlightLog
   readonly #options: Options
-  /** The nodes to which a copy was delivered. Their subscribers get it a moment later. */
-  readonly #reached = new Set<number>()
-  readonly #killedWithMessage = new Set<number>()
-  readonly #started = new Set<number>()
+  /** The running nodes whose subscribers have the message. */
+  readonly #informed = new Set<number>()
+  /** The nodes that have run since the publication, and lack the message. */
+  readonly #lacking: Set<number>
+  /** The running nodes to which a copy was delivered. A restarted node can be among them, and pass the message on. */
+  readonly #carriers = new Set<number>()
+  /** All nodes that have ever had a copy. */
+  readonly #everReached = new Set<number>()
   #curve = [1]
-  #state: Spread["state"] = "Spreading"
+  #lastArrival = 0
+  #hasNewArrival = false
   #copies = 0
+  #copiesUnderWay = 0
   #requests = 0
   #announcements = 0
-  #lastCopy = 0
+  /** The latest cut during which the message was published or sent. */
   #cut: number | undefined
   #repairedFrom: number | undefined
   /** The rounds between the end of the spread and the start of the repair. The curve leaves them out. */
@@ -68,8 +82,10 @@ export class SpreadWatcher {
 
   constructor(options: Options) {
     this.#options = options
+    this.#lacking = new Set(options.running)
     this.#cut = options.currentCut()
-    this.#reached.add(options.origin)
+    this.#carriers.add(options.origin)
+    this.#everReached.add(options.origin)
     this.flights = new FlightLog(options.indexes, (sent) => this.#onSent(sent))
   }
 
@@ -80,19 +96,21 @@ export class SpreadWatcher {
       : Math.ceil((at - start) / hopMillis)
   }
 
-  #onSent({ at, messages, to }: Sent): OnEnd | undefined {
+  #onSent({ messages, to }: Sent): OnEnd | undefined {
     if (messages.flatMap(rumorsOf).some(({ publishedAt }) => publishedAt >= this.#options.unixTime)) {
       this.#copies++
       this.#cut = this.#options.currentCut() ?? this.#cut
-      this.#lastCopy = this.#roundAt(at)
+      this.#copiesUnderWay++
       return (isLost) => {
+        this.#copiesUnderWay--
         if (isLost) return "Lost"
-        if (this.#reached.has(to)) return "Known"
-        this.#reached.add(to)
+        if (this.#carriers.has(to)) return "Known"
+        this.#carriers.add(to)
+        this.#everReached.add(to)
         return "New"
       }
     }
-    if (this.#state === "Spreading" && messages.some(({ _tag }) => requests.has(_tag))) {
+    if (messages.some(({ _tag }) => requests.has(_tag)) && this.#isUnderWay) {
       this.#requests++
       return (isLost) => isLost ? undefined : "Request"
     }
@@ -103,28 +121,45 @@ export class SpreadWatcher {
     return undefined
   }
 
+  /** Records that the subscriber of a node has got the message. */
+  noteArrival(node: number): void {
+    this.#informed.add(node)
+    this.#lacking.delete(node)
+    if (node !== this.#options.origin) this.#hasNewArrival = true
+  }
+
   /** A killed node loses its messages. */
   forget(node: number): void {
-    if (this.heard.has(node)) this.#killedWithMessage.add(node)
-    this.heard.delete(node)
-    this.#reached.delete(node)
-    this.#started.delete(node)
+    this.#informed.delete(node)
+    this.#lacking.delete(node)
+    this.#carriers.delete(node)
   }
 
-  /** A topic gives a node no message that was published before its start. */
-  noteStart(node: number): void {
-    this.#started.add(node)
+  stateOf(node: number): RunningState {
+    if (this.#informed.has(node)) return "Informed"
+    if (!this.#lacking.has(node)) return "Restarted"
+    return this.#state === "Spreading" ? "Waiting" : "Missed"
   }
 
-  get #restarted(): ReadonlyArray<number> {
-    return [...this.#started.difference(this.heard)]
+  get #state(): Spread["state"] {
+    if (this.#lacking.size === 0) return this.#informed.size > 0 ? "Complete" : "Lost"
+    const isInFlight = this.#copiesUnderWay > 0
+    if (this.#carriers.size === 0 && !isInFlight) return "Lost"
+    if (this.isRepairing) return "Repairing"
+    return isInFlight || this.#carriers.values().some(this.#options.isSending) ? "Spreading" : "Stopped"
   }
 
-  get #hasCrossedCut(): boolean {
-    const cut = this.#cut
-    if (cut === undefined) return false
-    const isBehindCut = (node: number): boolean => (node < cut) !== (this.#options.origin < cut)
-    return [...this.heard, ...this.#killedWithMessage].some(isBehindCut)
+  get #isUnderWay(): boolean {
+    const state = this.#state
+    return state === "Spreading" || state === "Repairing"
+  }
+
+  /** Counts the nodes that lack the message, on a side of the cut without any of the `holders`. */
+  #countBehind(cut: number | undefined, holders: ReadonlySet<number>): number {
+    if (cut === undefined) return 0
+    const hasHolderBeside = (node: number): boolean =>
+      holders.values().some((holder) => (holder < cut) === (node < cut))
+    return [...this.#lacking].filter((node) => !hasHolderBeside(node)).length
   }
 
   get isRepairing(): boolean {
@@ -133,42 +168,40 @@ export class SpreadWatcher {
 
   /** Continues the curve of a stopped message with the next round. */
   startRepair(now: number): void {
-    if (this.#state !== "Stopped" || this.heard.size === 0) return
+    if (this.#state !== "Stopped") return
     this.#curve = [...this.spread.curve]
     this.#repairedFrom = this.#curve.length - 1
     this.#idleRounds = this.#roundAt(now) - this.#repairedFrom
-    this.#state = "Spreading"
   }
 
-  /** Updates the curve at the end of a tick. */
-  sample(now: number, running: number): void {
+  /** Updates the current round of the curve, at the end of a tick. */
+  sample(now: number): void {
     const round = this.#roundAt(now - 1)
-    const { size } = this.heard
-    const wasSpreading = this.#state === "Spreading"
-    const isStopped = size === 0 || !this.isRepairing && round - this.#lastCopy > this.#options.quietRounds
-    const isComplete = size > 0 && size === running - this.#restarted.length
-    this.#state = isComplete ? "Complete" : isStopped ? "Stopped" : "Spreading"
-    if (!wasSpreading && this.#state !== "Spreading" || round < 1 && size <= 1) return
-    // direct mail does not wait for a round, so its copies count for round 1
-    const index = Math.min(Math.max(round, 1), maxRounds)
+    const hasNewArrival = this.#hasNewArrival
+    this.#hasNewArrival = false
+    if (!hasNewArrival && (!this.#isUnderWay || round < 1)) return
+    // Direct mail does not wait for a round, so its copies count for round 1. Likewise, a repair begins a new round.
+    const index = Math.min(Math.max(round, (this.#repairedFrom ?? 0) + 1), maxRounds)
     while (this.#curve.length < index) this.#curve.push(this.#curve.at(-1)!)
-    this.#curve[index] = size
+    this.#curve[index] = this.#informed.size
+    if (hasNewArrival) this.#lastArrival = index
   }
 
   get spread(): Spread {
-    const { nodes, number, origin } = this.#options
+    const { currentCut, number, origin, running } = this.#options
     const curve = [...this.#curve]
-    while (this.#state === "Stopped" && curve.length > 2 && curve.at(-1) === curve.at(-2)) curve.pop()
+    const shortest = this.#isUnderWay ? curve.length : Math.max(2, this.#lastArrival + 1)
+    while (curve.length > shortest && curve.at(-1) === curve.at(-2)) curve.pop()
     return {
       number,
       origin,
-      nodes,
+      nodes: running.length,
       curve,
       state: this.#state,
+      lastArrival: this.#lastArrival,
       repairedFrom: this.#repairedFrom,
-      cut: this.#cut,
-      hasCrossedCut: this.#hasCrossedCut,
-      restarted: this.#restarted,
+      isBlocked: this.#countBehind(currentCut(), this.#carriers) > 0,
+      cutOff: this.#countBehind(this.#cut, this.#everReached),
       copies: this.#copies,
       requests: this.#requests,
       announcements: this.#announcements
