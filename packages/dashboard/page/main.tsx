@@ -1,8 +1,8 @@
 import { RegistryContext } from "@effect/atom-react"
 import * as AtomRegistry from "effect/reactivity/AtomRegistry"
-import { createRoot } from "react-dom/client"
 import { App } from "./App.tsx"
 import * as Atoms from "./atoms.ts"
+import { mount } from "./mount.ts"
 
 const storageKey = `effect-gossip-token:${location.pathname.replace(/\/$/, "")}`
 const registry = AtomRegistry.make()
@@ -26,7 +26,7 @@ try {
   // the browser forbids storage, so the user enters the token again after a reload
 }
 
-createRoot(document.querySelector("#root")!).render(
+mount(
   <RegistryContext value={registry}>
     <App />
   </RegistryContext>

@@ -1,4 +1,4 @@
-import { createRoot } from "react-dom/client"
+import { mount } from "../../../packages/dashboard/page/mount.ts"
 import { App } from "./App.tsx"
 
-createRoot(document.querySelector("#root")!).render(<App />)
+mount(<App />)

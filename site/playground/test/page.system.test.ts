@@ -110,6 +110,24 @@ describe.runIf(hasBrowser)("the playground", () => {
         assert.include(await page.locator(".residue").innerText(), "its peers already had the rumor")
       }))
 
+    it.effect("gives restarted nodes a look of their own", () =>
+      visit("nodes=8&method=mail&steps=0.publish.0_10.kill.3_11.start.3", async (page) => {
+        await button(page, "Kill node 3 (restarted)").waitFor()
+        await page.getByText("All nodes that kept running have the message after 1 round.").waitFor()
+      }))
+
+    it.effect("shows one sentence in a browser that cannot run it", () =>
+      Effect.gen(function*() {
+        const { browser, html } = yield* Site
+        const { page } = yield* openTab(browser)
+        yield* Effect.promise(async () => {
+          await page.route(/^http/, (route) => route.fulfill({ contentType: "text/html", body: html }))
+          await page.addInitScript("delete Map.prototype.getOrInsert")
+          await page.goto(url)
+          await page.getByText("This page needs a current browser").waitFor()
+        })
+      }))
+
     it.effect("fits the nodes, the result and the repair into the window of a laptop", () =>
       visit("nodes=20&k=1&steps=0.publish.0", async (page) => {
         await page.setViewportSize(screens.laptop)

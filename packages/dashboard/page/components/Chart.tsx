@@ -46,6 +46,9 @@ export const Chart = (props: ChartProps) => {
 
   useEffect(() => {
     const parent = element.current!
+    const titles = JSON.parse(labels) as ReadonlyArray<string>
+    // Such lines often have the same values, and the first must then stay visible below the others.
+    const isComparison = titles.length > 1 && !isTime
     const minSpan = isTime ? minTimeSpan : 0
     const style = getComputedStyle(parent)
     const colour = (name: string) => () => style.getPropertyValue(name)
@@ -93,16 +96,16 @@ export const Chart = (props: ChartProps) => {
         ],
         series: [
           { label: "at", value: legend((value) => formatX(value)) },
-          ...(JSON.parse(labels) as ReadonlyArray<string>).map((label, index): uPlot.Series => ({
+          ...titles.map((label, index): uPlot.Series => ({
             label,
             value: legend((value) => formatY(value)),
-            width: 1.5,
+            width: index === 0 && isComparison ? 3.5 : 1.5,
             dash: dashes[index % 3]!.map((length) => length * devicePixelRatio),
             stroke: colour(`--series-${index % 3 + 1}`),
             points: {
               show: hasPoints,
               ...!hasPoints && { filter: findIsolated },
-              size: 5,
+              size: index === 0 && isComparison ? 9 : 5,
               fill: colour(`--series-${index % 3 + 1}`)
             },
             ...index === 0 && { fill: colour("--area") }

@@ -43,6 +43,10 @@ const Types = ({ history, types }: Props) => {
           { title: "Refused writes", className: "number", cell: (row) => Format.count(row.refusedWrites) }
         ]}
       />
+      <p className="footnote">
+        An entity is overdue if one of its timers or tasks is. The store refuses a write if the entity has moved to
+        another node.
+      </p>
     </Card>
   )
 }
