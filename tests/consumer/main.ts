@@ -55,6 +55,15 @@ const checkAllLoad = Effect.fnUntraced(function*(project: Project) {
   yield* step("loaded all packages", load)
 })
 
+/** Runs the command `effect-gossip` of a project, which must come from the `expected` package. */
+const checkCommand = Effect.fnUntraced(function*({ folder }: Project, expected: string) {
+  const fs = yield* FileSystem.FileSystem
+  const command = yield* fs.realPath(Path.join(folder, "node_modules/.bin/effect-gossip"))
+  Assert.ok(command.includes(`@effect-gossip/${expected}/`), command)
+  const help = yield* step(`ran the command of ${expected}`, run(command, ["--help"], { cwd: folder }))
+  Assert.match(help, /members/)
+})
+
 const program = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
   yield* Console.log("This takes about three minutes.")
@@ -66,16 +75,19 @@ const program = Effect.gen(function*() {
     { name: "deno", command: tool("deno/deno"), args: ["run", "-A"] }
   ]
 
-  const { all, library, pnpm, tools } = yield* createProjects(readmes, {
+  const { all, library, pnpm, promises, tools } = yield* createProjects(readmes, {
     library: 1,
     tools: 1,
     pnpm: 1,
-    all: hasAddOns ? 2 : 1
+    all: hasAddOns ? 2 : 1,
+    promises: hasAddOns ? 3 : 1
   })
   yield* checkRelease(readmes)
   yield* step("compiled the samples of the guides against the built typings", Typings.checkSamples(root))
   const installs = [checkLibraryAlone(library), followReadmes(tools, [mainReadme, ...readmes]), checkAllLoad(all)]
   yield* Effect.all(installs, { concurrency: "unbounded" })
+  yield* checkCommand(tools, "cli")
+  if (hasAddOns) yield* Effect.andThen(followReadmes(promises, []), checkCommand(promises, "promises"))
   yield* checkProject(tools.folder)
   for (const [name, variables] of readmes.flatMap(({ scripts }) => [...scripts])) {
     const env = { ...Command.variables(tools.folder), ...variables }
