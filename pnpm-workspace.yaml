@@ -17,7 +17,7 @@ catalog:
   "@types/react": 19.3.5
   "@types/react-dom": 19.3.0
   effect: 4.2.3
-  fastify: 5.12.10
+  fastify: 5.12.13
   fastify-4: npm:fastify@4.29.1
   fastify-rate-limit-9: npm:@fastify/rate-limit@9.1.0
   pino: 10.4.0
@@ -30,7 +30,7 @@ catalog:
   uplot: 1.6.32
   vitest: 5.1.2
   winston: 3.19.0
-  zod: 4.7.3
+  zod: 4.7.4
 
 # `pnpm SCRIPT` installs first where needed, so that a fresh clone needs no set-up step.
 verifyDepsBeforeRun: install
@@ -41,3 +41,6 @@ allowBuilds:
 
 # Run on whatever version of pnpm was called, and keep its own packages out of the lock file.
 pmOnFail: ignore
+
+minimumReleaseAgeExclude:
+  - fastify@5.12.13

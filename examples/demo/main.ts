@@ -1,7 +1,7 @@
 /**
  * The demo: a cluster of processes that spreads a rumor, loses a process, and repairs its data.
  *
- *     npx --yes pnpm@12.31.0 demo --help
+ *     npx --yes pnpm@12.32.0 demo --help
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Command } from "effect/cli"

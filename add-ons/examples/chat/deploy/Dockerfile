@@ -3,10 +3,10 @@ FROM node:26-slim AS build
 WORKDIR /source
 # fetch the packages before the sources are copied, so that a change of the sources does not download them again
 COPY package.json pnpm-lock.yaml pnpm-workspace.yaml ./
-RUN npx --yes pnpm@12.31.0 fetch
+RUN npx --yes pnpm@12.32.0 fetch
 COPY . .
 # this downloads nothing, and only links the packages
-RUN npx --yes pnpm@12.31.0 install --frozen-lockfile --offline
+RUN npx --yes pnpm@12.32.0 install --frozen-lockfile --offline
 RUN npx rolldown add-ons/examples/chat/main.ts --platform node --dir /bundle && cp add-ons/examples/chat/page.* /bundle
 
 FROM node:26-slim
