@@ -29,10 +29,10 @@ it.live("a rumor that has died out behind a cut has stopped, although the nodes 
 const check = (frame: Session.Frame, before: Session.Frame, settings: Settings): void => {
   const { cut, nodes, spread } = frame
   const { text } = describeOutcome(frame, settings)
-  const [informed, waiting, missed] = (["Informed", "Waiting", "Missed"] as const).map((state) => countOf(frame, state))
+  const [informed, waiting, missed] = [countOf(frame, "Informed"), countOf(frame, "Waiting"), countOf(frame, "Missed")]
   const named = /missed (\d+) node|with (\d+) nodes? to go/.exec(text)
   if (named !== null) assert.deepStrictEqual([Number(named[1] ?? named[2]), waiting], [missed, 0], text)
-  assert.strictEqual(/have the message|has repaired/.test(text), informed! > 0 && waiting! + missed! === 0, text)
+  assert.strictEqual(/have the message|has repaired/.test(text), informed > 0 && waiting + missed === 0, text)
   assert.strictEqual(text.includes("restarted node"), nodes.includes("Restarted"), text)
   assert.notMatch(text, /\b0 (rounds|s|nodes)\b/)
   if (text.includes("is lost")) assert.strictEqual(informed, 0)
