@@ -85,7 +85,7 @@ it.effect(
       const entries = Prices.use((prices) => prices.entries)
       const invariant = Invariant.always("has prices", (sim: Sim) => Effect.asVoid(sim.tryOn("n0", entries)))
       const fill = Prices.use((prices) => prices.setAll(Array.from({ length: 1100 }, (_, key) => [`${key}`, 1])))
-      const options = { nodes: 1, layer: Prices.layer, invariants: [invariant] }
+      const options = { nodes: 1, seed: 1, layer: Prices.layer, invariants: [invariant] }
       const error = yield* Effect.flip(Simulation.runEffect(options, (sim) => sim.on("n0", fill)))
       assert.match(error.message, /Under `TestClock`, an effect that yields often is skipped/)
     }),
