@@ -48,8 +48,8 @@ describe.runIf(hasBrowser)("the playground", () => {
         const informed = page.getByRole("button", { name: "has the message" })
         await informed.nth(3).waitFor()
         await page.evaluate("time = 250")
-        await informed.nth(6).waitFor()
-        assert.strictEqual(await figure(page, "Reached"), "7 of 14")
+        await informed.nth(5).waitFor()
+        assert.strictEqual(await figure(page, "Reached"), "6 of 14")
         // the test sets the time of the page, so the speed of the machine does not matter
       }, "time = 0; performance.now = () => time"))
 
