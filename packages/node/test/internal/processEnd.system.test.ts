@@ -218,7 +218,7 @@ describe("a program whose node has never joined", () => {
       yield* script.wrote(/serving/)
       yield* script.signal("SIGTERM")
       assert.strictEqual(yield* script.ended, code, yield* script.output)
-      assert.match(yield* script.output, /has (never|not) joined/)
+      assert.match(yield* script.output, /could not hand off Texts, so data may be lost/)
     })
   }
 })
