@@ -97,7 +97,7 @@ export const bugs: Record<string, Bug> = {
     troubles: { kind: "task", killingWork: Alarm },
     problem: /^not isolated: a timer or a task has killed/
   },
-  "a call can run during a timer": { plant: withCallsDuringTimers, seed: 6, problem: /^lost: c\d+ was acknowledged/ },
+  "a call can run during a timer": { plant: withCallsDuringTimers, problem: /^lost: c\d+ was acknowledged/ },
   "a deletion removes a task": { plant: withoutTasksAfterDeletion, problem: /^lost task: the call/ },
   "a hanging call blocks other entities": {
     plant: withSharedMutex,
