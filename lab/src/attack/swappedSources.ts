@@ -19,7 +19,10 @@ export const swappedSources: Attack = {
     const sources = [...honest.map((name) => cluster.addressOf(name)), attacker.address]
     const random = yield* Random.Random
     const draw = (bound: number) => Math.floor(random.nextDoubleUnsafe() * bound)
-    attacker.swapSources((packet) => packet.to === to && draw(2) === 0 ? sources[draw(sources.length)]! : packet.from)
+    // The victim's datagrams stay as they are. If one were lost just before a cut, the two losses would fail a whole probe.
+    attacker.swapSources((packet) =>
+      packet.to === to && packet.from !== from && draw(2) === 0 ? sources[draw(sources.length)]! : packet.from
+    )
     // an attacker that can read and write frames also changes the sender in their header
     const forgeSenders = (start: number) => {
       for (const packet of setting === "outsider" || setting === "defencesOff" ? [] : frames.sent.slice(start)) {
