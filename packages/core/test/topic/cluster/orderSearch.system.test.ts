@@ -5,7 +5,7 @@ import { search } from "./orderSearch.ts"
 
 // These seeds give brief faults, a stop during an outage, a busy node, and a jumping clock. The run between zones has
 // harsh faults.
-it.each([8, 11, 38, 77, 33])(
+it.each([8, 11, 38, 77, 33, 50])(
   "no message is reordered, repeated or silently lost, apart from the documented losses, with seed %i",
   (seed) => {
     assert.isUndefined(search(seed))
@@ -26,6 +26,6 @@ it("the search finds that a busy node pauses anti-entropy for ever", { tags: "pi
 })
 
 it("the search finds that a jump of the clock makes a node forget a publisher", { tags: "pinned-seed" }, () => {
-  const found = Plant.during(bugs["a jump of the clock makes a node forget a publisher"], () => search(33))
+  const found = Plant.during(bugs["a jump of the clock makes a node forget a publisher"], () => search(50))
   assert.include(found ?? "nothing", "reordered")
 })
