@@ -1,4 +1,4 @@
-/** What the command `pnpm bench calls` and its processes say to each other. */
+/** The messages between the command `pnpm bench calls` and its processes. */
 
 export const sides = ["pool", "effect", "grpc", "nats"] as const
 export type Side = typeof sides[number]

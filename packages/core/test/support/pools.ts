@@ -29,7 +29,7 @@ export class Workers extends Context.Service<Workers>()("@effect-gossip/core/tes
   make: MemberRpc.pool("jobs", Jobs)
 }) {}
 
-/** What has happened at the workers. */
+/** The record of events at the workers. */
 export class Runs {
   /** Each call of a handler's function, which comes before its effect. */
   readonly begun: Array<{ readonly id: number; readonly worker: string }> = []

@@ -1,4 +1,4 @@
-/** What the page says about a message. Each sentence comes from the states of the nodes that the picture shows. */
+/** The page's report on a message. Each sentence comes from the states of the nodes that the picture shows. */
 import { decimal, plural } from "../../../../packages/dashboard/page/format.ts"
 import { hopMillis, nameOf, type Settings } from "./scenario.ts"
 import type { Frame, NodeState } from "./session.ts"

@@ -1,4 +1,4 @@
-/** The calls of one client or pool: keeps Effect's client for each member that was called lately. */
+/** The calls of one client or pool: keeps Effect's client for each member that was called recently. */
 import * as Effect from "effect/Effect"
 import * as FiberMap from "effect/FiberMap"
 import * as RcMap from "effect/RcMap"
