@@ -89,3 +89,17 @@ it.simulation(
       assert.isUndefined(Reflect.get(methods, "then"))
     })
 )
+
+it.simulation(
+  "a client can be changed and frozen, without an effect on other clients",
+  { nodes: 1, layer: Server },
+  (sim) =>
+    Effect.gen(function*() {
+      const { to } = yield* sim.on("n0", MemberRpc.client(Admin))
+      const stub = () => Effect.void
+      const changed = Object.freeze(Object.assign(to("n0"), { member: "n0", RevokeSessions: stub }))
+      assert.strictEqual(changed.RevokeSessions, stub)
+      assert.deepStrictEqual(Object.keys(to("n0")), ["RevokeSessions"])
+      assert.deepStrictEqual(yield* sim.on("n0", Effect.exit(to("n0").RevokeSessions())), Exit.void)
+    })
+)
