@@ -5,8 +5,8 @@ import { countOf, describeOutcome, explainResidue } from "../src/run/outcome.ts"
 import { type Action, defaults, parse, type Settings, ticksPerRound } from "../src/run/scenario.ts"
 import * as Session from "../src/run/session.ts"
 
-const playTo = Effect.fnUntraced(function*(tick: number, steps: string, mode = "push") {
-  const scenario = parse(`seed=1&nodes=14&method=rumor&mode=${mode}&k=2&loss=0&steps=${steps}`)
+const playTo = Effect.fnUntraced(function*(tick: number, steps: string, settings = "nodes=14&method=rumor&mode=push") {
+  const scenario = parse(`seed=1&${settings}&k=2&loss=0&steps=${steps}`)
   const session = yield* Session.make(scenario)
   yield* session.advance(tick)
   const frame = session.frame()
@@ -21,8 +21,25 @@ it.live("a message whose only holder was killed is lost", () =>
 
 it.live("a rumor that has died out behind a cut has stopped, although the nodes still pull", () =>
   Effect.gen(function*() {
-    const { frame, text } = yield* playTo(21 * ticksPerRound, "0.cut.7_0.publish.0_400.heal.0", "pull")
+    const steps = "0.cut.7_0.publish.0_400.heal.0"
+    const { frame, text } = yield* playTo(21 * ticksPerRound, steps, "nodes=14&method=rumor&mode=pull")
     assert.strictEqual(text, `The message has stopped, and has missed ${countOf(frame, "Missed")} nodes.`)
+  }))
+
+it.live.each(["mail", "rumor"])(
+  "a message has not stopped while its publisher waits for a member: %s",
+  (method) =>
+    Effect.gen(function*() {
+      const { text } = yield* playTo(340, "0.cut.1_300.publish.0", `nodes=3&method=${method}`)
+      assert.strictEqual(text, "Message 1 spreads from n0. It cannot cross the cut until you heal the network.")
+    })
+)
+
+it.live("a node that restarts just after the publication does not change the result", () =>
+  Effect.gen(function*() {
+    const { frame, text } = yield* playTo(60, "0.kill.1_0.publish.0_4.start.1", "nodes=6&method=default")
+    assert.strictEqual(frame.nodes[1], "Restarted")
+    assert.match(text, /^All nodes that kept running have the message after 0\.1 s\./)
   }))
 
 /** Checks one frame against the picture, and against the frame before it. */

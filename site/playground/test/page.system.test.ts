@@ -90,12 +90,12 @@ describe.runIf(hasBrowser)("the playground", () => {
         assert.strictEqual(await figure(page, "Reached"), "20 of 20")
       }))
 
-    it.effect("ends a repair after a restart, and says that the restarted node gets no earlier message", () =>
+    it.effect("ends a repair after a restart, and says that the restarted node does not count", () =>
       visit("nodes=8&method=mail&steps=0.kill.1_0.cut.6_0.publish.0_40.heal.0_41.start.1", async (page) => {
         await button(page, "4×").click()
-        await page.getByText("has missed 2 nodes. A restarted node gets no earlier message.").waitFor()
+        await page.getByText("has missed 2 nodes. A restarted node does not count for an earlier message.").waitFor()
         await button(page, "Repair with anti-entropy").click()
-        await page.getByText(/has repaired the residue.*A restarted node gets no earlier message/).waitFor()
+        await page.getByText(/has repaired the residue.*A restarted node does not count/).waitFor()
         assert.strictEqual(await figure(page, "Reached"), "7 of 8")
       }))
 

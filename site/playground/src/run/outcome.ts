@@ -45,7 +45,8 @@ const describeState = (frame: Frame, spread: Spread, { method }: Settings): Outc
 export const describeOutcome = (frame: Frame | undefined, settings: Settings): Outcome => {
   if (frame?.spread === undefined) return { tone: "off", text: "No message yet. The curve shows what to expect." }
   const { text, tone } = describeState(frame, frame.spread, settings)
-  return { tone, text: countOf(frame, "Restarted") > 0 ? `${text} A restarted node gets no earlier message.` : text }
+  if (countOf(frame, "Restarted") === 0) return { tone, text }
+  return { tone, text: `${text} A restarted node does not count for an earlier message.` }
 }
 
 /** @param expectation the number of missed nodes in theory */

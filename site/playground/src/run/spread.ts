@@ -6,8 +6,8 @@ import { FlightLog, type OnEnd, type Sent } from "./flights.ts"
 import { hopMillis } from "./scenario.ts"
 
 /**
- * The state of a running node. A `Restarted` node has started after the publication, so its topic does not deliver the
- * message. A node that lacks the message is `Missed` once the method itself has given up.
+ * The state of a running node. A `Restarted` node has started after the publication, so it does not count as reached.
+ * A node that lacks the message is `Missed` once the method itself has given up.
  */
 export type RunningState = "Waiting" | "Informed" | "Missed" | "Restarted"
 
@@ -123,6 +123,8 @@ export class SpreadWatcher {
 
   /** Records that the subscriber of a node has got the message. */
   noteArrival(node: number): void {
+    // Ages are approximate, so a node that restarts just after the publication can still deliver the message.
+    if (!this.#lacking.has(node)) return
     this.#informed.add(node)
     this.#lacking.delete(node)
     if (node !== this.#options.origin) this.#hasNewArrival = true
@@ -146,6 +148,8 @@ export class SpreadWatcher {
     const isInFlight = this.#copiesUnderWay > 0
     if (this.#carriers.size === 0 && !isInFlight) return "Lost"
     if (this.isRepairing) return "Repairing"
+    // A publisher without members keeps the message, and gives it to its strategy when the first one appears.
+    if (this.#copies === 0) return "Spreading"
     return isInFlight || this.#carriers.values().some(this.#options.isSending) ? "Spreading" : "Stopped"
   }
 
