@@ -120,6 +120,9 @@ export const runSync = (command: string, args: ReadonlyArray<string>, { cwd = ro
 export const isInstalled = (program: string): boolean =>
   terminalPath.split(Path.delimiter).some((folder) => existsSync(Path.join(folder, program)))
 
+/** The folder for `NODE_COMPILE_CACHE`. With it, only the first process compiles a module, which halves the time of a start. */
+export const compileCache: string = Path.join(tmpdir(), "effect-gossip-compile-cache")
+
 const marker = "EFFECT_GOSSIP_CHILD"
 
 /** Whether `living` of a {@link Child} works on this system. */
@@ -134,8 +137,7 @@ export const startCommand = Effect.fnUntraced(function*(
   const fs = yield* FileSystem.FileSystem
   const mark = randomUUID()
   const env = {
-    // only the first process has to compile the modules
-    NODE_COMPILE_CACHE: Path.join(tmpdir(), "effect-gossip-compile-cache"),
+    NODE_COMPILE_CACHE: compileCache,
     ...options.env,
     [marker]: mark,
     // a killed process does not remove its temporary files

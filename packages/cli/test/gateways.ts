@@ -5,6 +5,7 @@ import * as Fs from "node:fs"
 import * as Os from "node:os"
 import * as Path from "node:path"
 import { expect, onTestFinished } from "vitest"
+import { compileCache } from "../../../tests/support/processes.ts"
 
 export interface Running {
   readonly child: ChildProcessWithoutNullStreams
@@ -61,7 +62,7 @@ export const makeMachine = (
         PATH: process.env.PATH,
         HOME: folder,
         NO_COLOR: "1",
-        NODE_COMPILE_CACHE: Path.join(Os.tmpdir(), "effect-gossip-compile-cache"),
+        NODE_COMPILE_CACHE: compileCache,
         GOSSIP_LOCAL_DIRECTORY: Path.join(folder, "l"),
         ...env
       }
