@@ -84,7 +84,7 @@ export const bugs: Record<string, Bug> = {
   "a reply does not wait for its commit": { store: withoutGate, seed: 4, problem: /^(lost|refused)/ },
   "an entity does not recognize a repeated call": {
     plant: Plant.method(RecentCalls.prototype, "find", () => () => ({ _tag: "New" })),
-    seed: 2,
+    seed: 19,
     problem: /^(repeated|refused)/
   },
   "a timer that kills its process is not counted": {
@@ -97,8 +97,8 @@ export const bugs: Record<string, Bug> = {
     troubles: { kind: "task", killingWork: Alarm },
     problem: /^not isolated: a timer or a task has killed/
   },
-  "a call can run during a timer": { plant: withCallsDuringTimers, problem: /^lost: c\d+ was acknowledged/ },
-  "a deletion removes a task": { plant: withoutTasksAfterDeletion, problem: /^lost task: the call/ },
+  "a call can run during a timer": { plant: withCallsDuringTimers, seed: 3, problem: /^lost: c\d+ was acknowledged/ },
+  "a deletion removes a task": { plant: withoutTasksAfterDeletion, seed: 4, problem: /^lost task: the call/ },
   "a hanging call blocks other entities": {
     plant: withSharedMutex,
     troubles: { hanging: 1 },

@@ -1,6 +1,7 @@
 /** Plants bugs in the library, and checks that the search of the chat finds each of them. */
 import { type Fault, type Invariant, Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
+import { Array } from "effect"
 import { RumorHandoff } from "../../../../packages/core/src/broadcast/internal/handoff.ts"
 import { List } from "../../../../packages/core/src/presence/internal/list.ts"
 import { OwnEntries } from "../../../../packages/core/src/presence/internal/ownEntries.ts"
@@ -18,6 +19,8 @@ interface Bug {
   readonly breaks: Pick<Invariant.Invariant, "name">
   /** Narrows the search, so that the test needs few seeds. */
   readonly bounds?: Fault.Bounds
+  /** A seed that is known to show the bug. The search tries it first, which saves time. Default: 0. */
+  readonly seed?: number
 }
 
 const bugs: Record<string, Bug> = {
@@ -35,6 +38,7 @@ const bugs: Record<string, Bug> = {
       Plant.method(CollectionHandle.prototype, "isEmpty", () => () => true)
     ),
     breaks: invariants.keptRooms,
+    seed: 3,
     bounds: {
       operations: ["Scale"],
       kinds: ["Partition"],
@@ -57,6 +61,7 @@ const bugs: Record<string, Bug> = {
         })
     ),
     breaks: invariants.presence,
+    seed: 4,
     bounds: { operations: [], kinds: ["Partition"] }
   },
   "closing one of two tabs marks the user as offline": {
@@ -72,9 +77,10 @@ const bugs: Record<string, Bug> = {
 /** One search needs about ten seeds, and each takes several seconds. */
 const timeout = 360_000
 
-it.each(Object.entries(bugs))("the search finds that %s", (_, { bounds, breaks, plant }) => {
+it.each(Object.entries(bugs))("the search finds that %s", (_, { bounds, breaks, plant, seed = 0 }) => {
+  const seeds = new Set([seed, ...Array.range(0, 59)])
   const options = { ...cluster, invariants: cluster.invariants?.filter(({ name }) => name === breaks.name) }
-  const search = { ...options, program, faults: { ...faults, ...bounds }, seeds: 60, maxShrinks: 0 }
+  const search = { ...options, program, faults: { ...faults, ...bounds }, seeds, maxShrinks: 0 }
   const found = Plant.during(plant, () => Simulation.explore(search))
   assert(found._tag === "Failed")
   assert.include(found.problem, breaks.name)
