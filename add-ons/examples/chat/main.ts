@@ -7,12 +7,22 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Config, Effect, Layer } from "effect"
 import { HttpRouter } from "effect/http"
 import cluster from "node:cluster"
-import { createServer } from "node:http"
+import * as Http from "node:http"
 import { Chat } from "./chat.ts"
 import { Node } from "./node.ts"
 import { Routes } from "./routes.ts"
 
-const Server = NodeHttpServer.layerConfig(createServer, {
+/**
+ * When a server closes, Node.js resets its idle connections, including those whose first request it has not read yet. This
+ * server gives such a request half of the time of its shutdown.
+ */
+class DrainingServer extends Http.Server {
+  override closeIdleConnections(): void {
+    setTimeout(() => super.closeIdleConnections(), 500).unref()
+  }
+}
+
+const Server = NodeHttpServer.layerConfig(() => new DrainingServer(), {
   host: Config.String("HOST").pipe(Config.withDefault("127.0.0.1")),
   port: Config.Int("PORT").pipe(Config.withDefault(0)),
   // Wait only 1 s at shutdown, because the streams of open pages never end by themselves.
