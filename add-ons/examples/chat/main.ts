@@ -14,10 +14,11 @@ import { Routes } from "./routes.ts"
 
 /**
  * When a server closes, Node.js resets its idle connections, including those whose first request it has not read yet. This
- * server gives such a request half of the time of its shutdown.
+ * server gives such a request half of the time of its shutdown, and its answer tells the client not to send another.
  */
 class DrainingServer extends Http.Server {
   override closeIdleConnections(): void {
+    this.maxRequestsPerSocket = 1
     setTimeout(() => super.closeIdleConnections(), 500).unref()
   }
 }
