@@ -42,6 +42,13 @@ it.live("a node that restarts just after the publication does not change the res
     assert.match(text, /^All nodes that kept running have the message after 0\.1 s\./)
   }))
 
+it.live("a message that only a restarted node has is not called lost", () =>
+  Effect.gen(function*() {
+    const kills = [0, 2, 3, 4, 5].map((node) => `100.kill.${node}`).join("_")
+    const { text } = yield* playTo(110, `0.kill.1_0.publish.0_4.start.1_${kills}`, "nodes=6&method=default")
+    assert.match(text, /^Each node that ran at the publication was killed\./)
+  }))
+
 /** Checks one frame against the picture, and against the frame before it. */
 const check = (frame: Session.Frame, before: Session.Frame, settings: Settings): void => {
   const { cut, nodes, spread } = frame
@@ -52,7 +59,8 @@ const check = (frame: Session.Frame, before: Session.Frame, settings: Settings):
   assert.strictEqual(/have the message|has repaired/.test(text), informed > 0 && waiting + missed === 0, text)
   assert.strictEqual(text.includes("restarted node"), nodes.includes("Restarted"), text)
   assert.notMatch(text, /\b0 (rounds|s|nodes)\b/)
-  if (text.includes("is lost")) assert.strictEqual(informed, 0)
+  if (text.includes("is lost")) assert.deepStrictEqual([informed, missed > 0], [0, true])
+  if (text.includes("ran at the publication")) assert.strictEqual(informed + waiting + missed, 0)
   if (text.includes("cannot cross")) {
     const sides = [nodes.slice(0, cut), nodes.slice(cut)]
     assert.isTrue(

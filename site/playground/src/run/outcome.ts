@@ -28,7 +28,9 @@ const describeState = (frame: Frame, spread: Spread, { method }: Settings): Outc
     case "Stopped":
       return { tone: "warning", text: `The message has stopped, and has missed ${missed}.` }
     case "Lost":
-      return { tone: "warning", text: "The message is lost, because each node that had it was killed." }
+      return countOf(frame, "Missed") === 0
+        ? { tone: "warning", text: "Each node that ran at the publication was killed." }
+        : { tone: "warning", text: "The message is lost, because each node that had it was killed." }
     case "Complete": {
       if (lastArrival > repairedFrom) {
         return { tone: "good", text: `Anti-entropy has repaired the residue in ${spanOf(lastArrival - repairedFrom)}.` }

@@ -19,7 +19,7 @@ export interface Spread {
   readonly nodes: number
   /** Number of running nodes with the message after each round, from round 0 on. Only the current round can change. */
   readonly curve: ReadonlyArray<number>
-  /** A `Stopped` message can be repaired. A `Lost` one is at no running node. */
+  /** A `Stopped` message can be repaired. A `Lost` one is at no running node, apart from restarted ones. */
   readonly state: "Spreading" | "Repairing" | "Complete" | "Stopped" | "Lost"
   /** The round of the curve in which the message has last reached a new node. */
   readonly lastArrival: number
