@@ -1,6 +1,7 @@
 /** A few seeds of the search, and the proof that it can find bugs. `search.scale.ts` has more seeds. */
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, it } from "@effect/vitest"
+import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Plant from "../../../../packages/core/test/planted/plant.ts"
 import { bugs } from "./bugs.ts"
@@ -41,7 +42,8 @@ it.each(Object.entries(bugs))("the search finds that %s", { tags: "pinned-seed" 
   // a failed run would start further runs that shrink its faults
   const collect: ReturnType<typeof program> = (sim) =>
     Effect.catch(program(makeTotals(), troubles)(sim), (error) => Effect.sync(() => void problems.push(String(error))))
-  for (let seed = first; seed < first + 60 && problems.length === 0; seed++) {
+  for (const seed of new Set([first, ...Array.range(0, first + 59)])) {
+    if (problems.length > 0) break
     const search = { ...cluster, layer: layerOf(store), faults, seeds: [seed], program: collect }
     Plant.during(plant, () => Simulation.explore(search))
   }

@@ -74,7 +74,7 @@ const bugs: Record<string, Bug> = {
   }
 }
 
-/** One search needs about ten seeds, and each takes several seconds. */
+/** A search can need about ten seeds, and each takes several seconds. */
 const timeout = 360_000
 
 it.each(Object.entries(bugs))("the search finds that %s", (_, { bounds, breaks, plant, seed = 0 }) => {
