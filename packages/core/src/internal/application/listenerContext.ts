@@ -1,13 +1,13 @@
 /**
- * Makes the context of a listener's fiber, which has the services of the caller of `listen` except its scope and its span.
+ * Makes the context of a listener's fiber, which has the services of the caller of `listen` except its scope, its span and
+ * its SQL transaction (`ownServices.ts`).
  *
- * `Context.omit` copies all services, and that copy is larger than the rest of a listener. But the callers in a server
+ * Leaving these out copies all services, and that copy is larger than the rest of a listener. But the callers in a server
  * differ in only a few services, such as their request. So listeners share one context with the services that their
  * callers have in common, and each listener adds only its other services. The sharing changes no lookup.
  */
 import * as Context from "effect/Context"
-import * as Scope from "effect/Scope"
-import * as Tracer from "effect/Tracer"
+import { lastingServices } from "./ownServices.ts"
 
 /** How many services can be added to a context before Effect copies it: the default `maxDepth` of `Context.makeUnsafe`. */
 const maxAddedServices = 8
@@ -17,9 +17,6 @@ const maxAddedServices = 8
  * starts afresh after this many listeners, or a few unusual callers would make all later listeners larger.
  */
 const listenersPerGroup = 256
-
-/** Without the span of the caller, because all events of the listener would otherwise form one endless trace. */
-const omitScopeAndSpan = Context.omit(Scope.Scope, Tracer.ParentSpan)
 
 /** Listeners that have started one after another. */
 interface Group {
@@ -42,7 +39,7 @@ const startGroup = (owner: object, services: Context.Context<never>): Context.Co
  * @param owner stands for the listeners that may share services, such as those of one node
  */
 export const makeListenerContext = (owner: object, caller: Context.Context<never>): Context.Context<never> => {
-  const services = omitScopeAndSpan(caller)
+  const services = lastingServices(caller)
   const group = latestGroups.get(owner)
   if (group === undefined || group.size === listenersPerGroup) return startGroup(owner, services)
 

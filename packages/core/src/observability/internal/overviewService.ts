@@ -6,6 +6,7 @@ import * as Cache from "effect/Cache"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { ownServices } from "../../internal/application/ownServices.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import * as Status from "../../node/Status.ts"
@@ -65,8 +66,9 @@ export const layer = Layer.effect(
     const node = yield* LocalNode
     const status = yield* Status.Status
     yield* StatusExchange.serve(node, status.get)
+    const asNode = yield* ownServices()
     // This cache keeps no result. It only lets overlapping calls share one run.
-    const running = yield* Cache.make({ capacity: 1, timeToLive: 0, lookup: () => collect(node, status.get) })
+    const running = yield* Cache.make({ capacity: 1, timeToLive: 0, lookup: () => asNode(collect(node, status.get)) })
     return { get: Cache.get(running, "overview") }
   })
 )
