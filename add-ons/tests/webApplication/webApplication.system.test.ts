@@ -277,13 +277,16 @@ describe.skipIf(Postgres.isSkipped)("a web application", { timeout: 30_000 }, ()
     // This test comes last, because it stops the nodes.
     test("no fiber runs with the services of a request that has ended", function*() {
       const { stop, witness } = yield* application
-      const remnants = () => witness.remnants.values().toArray()
-      assert.deepStrictEqual(remnants().filter(({ hasTransaction }) => hasTransaction), [])
-      // The stop also wakes the fibers that only wait.
+      const remnantsExcept = (calls: ReadonlyArray<string>) =>
+        witness.remnants.values().filter(({ call }) => !calls.includes(call)).toArray()
+      // A layer that a request builds keeps the services of that request, but not its transaction.
+      const withLayer = ["AddWish", "GetWishes"]
+      assert.deepStrictEqual(remnantsExcept(withLayer), [])
+      assert.deepStrictEqual(remnantsExcept([]).filter(({ hasTransaction }) => hasTransaction), [])
+
+      // The stop also wakes the fibers that only wait. Effect Cluster starts one in the first call to another runner.
       yield* stop
-      // A layer that a request builds keeps the services of that request.
-      const buildsLayer = (call: string) => call === "AddWish" || call === "GetWishes"
-      assert.deepStrictEqual(remnants().filter(({ call }) => !buildsLayer(call)), [])
+      assert.deepStrictEqual(remnantsExcept([...withLayer, "Visit"]), [])
     })
   })
 })
