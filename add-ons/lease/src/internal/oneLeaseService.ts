@@ -2,6 +2,7 @@
  * Gives each node one lease service, however many layers ask for it. For example, an application builds `Lease.layer`,
  * and `GossipCluster.layer` builds another one. The first layer starts the service, and the last one to close stops it.
  */
+import { ownServices } from "@effect-gossip/core/AddOn"
 import type { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import { LocalNode } from "@effect-gossip/core/LocalNode"
 import * as Effect from "effect/Effect"
@@ -57,13 +58,13 @@ const conflictOf = (running: Settings, requested: Settings) => new LeaseLayerCon
  */
 export const oneLeaseService = Effect.fnUntraced(function*<R>(
   settings: Settings,
-  make: Effect.Effect<Lease["Service"], GossipError<InvalidOption>, R>
+  make: Effect.Effect<Lease["Service"], GossipError<InvalidOption>, R | Scope.Scope>
 ) {
   const node = yield* LocalNode
   const scope = yield* Scope.make()
-  const context = yield* Effect.context<Exclude<R, Scope.Scope>>()
+  const asOwner = yield* ownServices<R>()
   // `make` does not run yet. If the node already has a service, `scope` and `service` stay unused.
-  const service = yield* Effect.cached(Effect.provideContext(Scope.provide(make, scope), context))
+  const service = yield* Effect.cached(Scope.provide(asOwner(make), scope))
   const enter: Effect.Effect<Shared> = Effect.suspend(() => {
     const existing = services.get(node)
     if (existing?.state === "Closing") return Effect.andThen(existing.closed.await, enter)
