@@ -4,6 +4,7 @@
  * A node publishes its role (see `../../README.md`) in `Presence`, and also states it in its calls. A peer that fails
  * to answer a call counts as unreachable, and other nodes take over its keys until it answers again.
  */
+import { ownServices } from "@effect-gossip/core/AddOn"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Membership } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"
@@ -62,6 +63,7 @@ export type Peers = Effect.Success<ReturnType<typeof make>>
 export const make = Effect.fnUntraced(function*(answerTime: number) {
   const { id: self } = yield* (yield* Membership).self
   const presence = yield* Roles
+  const asOwner = yield* ownServices()
   const { to: clientFor } = yield* makeClients()
   const roleRefreshes = yield* FiberMap.make<string>()
   const recoveries = yield* FiberMap.make<string>()
@@ -150,7 +152,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     recordRole: Effect.fnUntraced(function*(name: string, stated: Role) {
       if (name === self || roles.get(name) === stated) return
       setRole(name, stated)
-      yield* FiberMap.run(roleRefreshes, name, Effect.delay(adoptPublishedRole(name), statedRoleLifetime))
+      yield* asOwner(FiberMap.run(roleRefreshes, name, Effect.delay(adoptPublishedRole(name), statedRoleLifetime)))
     }),
 
     /** Calls a peer. If the call fails or takes more than `millis`, the peer counts as unreachable. */
@@ -162,7 +164,9 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
       Effect.suspend(() => request(clientFor(name), ownRole())).pipe(
         Effect.raceFirst(failAfter(millis)),
         Effect.tapError(({ message }) => markUnreachable(name, message)),
-        Effect.withTracerEnabled(false)
+        Effect.withTracerEnabled(false),
+        // A failure starts `recover`, which outlives the call. And the headers of the caller are not meant for a peer.
+        asOwner
       )
   }
 })
