@@ -20,6 +20,7 @@
  * @since 0.1.0
  */
 
+import { ownServices } from "@effect-gossip/core/AddOn"
 import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/Broadcast"
 import type { LocalNode } from "@effect-gossip/core/LocalNode"
 import type { Membership } from "@effect-gossip/core/Membership"
@@ -129,7 +130,8 @@ const make = Effect.gen(function*() {
       return rerun(texts)
     }
   })
-  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const asOwner = yield* ownServices()
+  const fork = Effect.runForkWith(yield* asOwner(Effect.context<never>()))
   const warnOfKey = yield* Effect.cachedWithTTL(
     Effect.logWarning(
       "could not send an invalidation to the other nodes: " +

@@ -1,0 +1,116 @@
+/**
+ * The reads of a cache in SQL transactions.
+ *
+ * A lookup in a transaction can see changes that are later rolled back. So its result first goes into a private cache
+ * of that transaction. After the commit, it goes into the memory and the store that all callers share, unless its key
+ * has been invalidated since the lookup began.
+ *
+ * Effect reports no rollback, so nothing here needs a cleanup: a private cache is collected with its transaction.
+ */
+import * as Cache from "effect/Cache"
+import * as Context from "effect/Context"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type * as Exit from "effect/Exit"
+import type * as Persistable from "effect/persistence/Persistable"
+import * as PrimaryKey from "effect/PrimaryKey"
+import type { SqlClient } from "effect/sql/SqlClient"
+import { type CacheStore, isAnswer, type Selection } from "./cacheStore.ts"
+import { afterEachCommit, findTransactions, type Transaction } from "./transactions.ts"
+
+/** Maximum number of keys whose invalidations are watched. Beyond it, the lookups of the oldest key count as stale. */
+const maxKeys = 10_000
+
+interface Loaded<A, E> {
+  readonly result: Exit.Exit<A, E>
+  readonly isStored: boolean
+}
+
+export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, services, sql, store, storedTTL }: {
+  readonly inMemory: Cache.Cache<K, A, E, R>
+  readonly store: CacheStore
+  /** The services of the cache. As in Effect's cache, those of the caller come first. */
+  readonly services: Context.Context<never>
+  readonly sql: SqlClient | undefined
+  readonly lookup: (key: K) => Effect.Effect<A, E, R>
+  readonly storedTTL: (result: Exit.Exit<A, E>, key: K) => number
+}) => {
+  /** The private caches for one primary key, by the level of their transaction. */
+  type PrivateCaches = WeakMap<object, Cache.Cache<K, Loaded<A, E>, E, R>>
+
+  /** An invalidation removes its key. So a lookup is fresh while the entry under which it has begun is still here. */
+  const byId = new Map<string, PrivateCaches>()
+  const committed = new Map<K, { readonly result: Exit.Exit<A, E>; readonly isFresh: () => boolean }>()
+
+  const watch = (id: string): PrivateCaches => {
+    const caches = byId.getOrInsertComputed(id, () => new WeakMap())
+    if (byId.size > maxKeys) byId.delete(byId.keys().next().value!)
+    return caches
+  }
+
+  const share = Effect.fnUntraced(function*(key: K, { isStored, result }: Loaded<A, E>, isFresh: () => boolean) {
+    if (!isFresh() || !isAnswer(result) || (yield* Cache.has(inMemory, key))) return
+    // `Cache.set` takes no typed error. So let the cache look the key up, which then finds `committedResult`.
+    committed.set(key, { result, isFresh })
+    yield* Effect.exit(Cache.get(inMemory, key))
+    committed.delete(key)
+    // Writing a stored value again would renew its time to live.
+    if (!isStored) yield* store.write(key, result, isFresh)
+  })
+
+  const load = Effect.fnUntraced(function*(key: K, transactions: ReadonlyArray<Transaction>, isFresh: () => boolean) {
+    const stored = yield* store.read<A, E>(key)
+    const loaded: Loaded<A, E> = {
+      result: stored ?? (yield* Effect.exit(Effect.suspend(() => lookup(key)))),
+      isStored: stored !== undefined
+    }
+    let commits = 0
+    const shareAfterLastCommit = Effect.suspend(() => {
+      commits++
+      return commits === transactions.length ? share(key, loaded, isFresh) : Effect.void
+    })
+    yield* afterEachCommit(transactions, shareAfterLastCommit)
+    return loaded
+  }, Effect.updateContext((ofCaller: Context.Context<R>) => Context.merge(services, ofCaller)))
+
+  /** A private cache stands in for both the memory and the store. */
+  const timeToLive = (exit: Exit.Exit<Loaded<A, E>, unknown>, key: K): number => {
+    if (exit._tag === "Failure" || !isAnswer(exit.value.result)) return 0
+    const { isStored, result } = exit.value
+    return Math.max(Duration.toMillis(inMemory.timeToLive(result, key)), isStored ? 0 : storedTTL(result, key))
+  }
+
+  return {
+    /** Returns whether the transaction of a caller has a private cache for the key. */
+    has: (key: K, ofCaller: Context.Context<never>): boolean => {
+      const caches = byId.size === 0 ? undefined : byId.get(PrimaryKey.value(key))
+      return caches !== undefined && findTransactions(ofCaller, sql).some(({ level }) => caches.has(level))
+    },
+
+    /**
+     * Reads a key in at least one open transaction. It joins no lookup of another caller, because that lookup may be
+     * waiting for the transaction's connection or locks.
+     */
+    get: Effect.fnUntraced(function*(key: K, transactions: ReadonlyArray<Transaction>) {
+      const id = PrimaryKey.value(key)
+      // Either of two transactions can roll back while the other one goes on, so no later call may reuse this lookup.
+      const level = transactions.length === 1 ? transactions[0]!.level : {}
+      const caches = watch(id)
+      const loadOwn = (request: K) => load(request, transactions, () => byId.get(id) === caches)
+      const unused = yield* Cache.makeWith(loadOwn, { capacity: inMemory.capacity, timeToLive })
+      const { result } = yield* Cache.get(caches.getOrInsert(level, unused as never), key)
+      return yield* result
+    }),
+
+    /** Returns the result that is just moving into the memory, if it is still fresh. */
+    committedResult: (key: K): Exit.Exit<A, E> | undefined => {
+      const lookup = committed.size === 0 ? undefined : committed.get(key)
+      return lookup?.isFresh() ? lookup.result : undefined
+    },
+
+    markStale: (selection: Selection): void => {
+      if (selection === "All") byId.clear()
+      else for (const id of selection) byId.delete(id)
+    }
+  }
+}
