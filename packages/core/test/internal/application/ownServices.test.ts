@@ -6,6 +6,7 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import { TransactionConnection } from "effect/sql/SqlClient"
 import { Gossip, ReplicaStore, ReplicatedMap, Topic } from "../../../src/index.ts"
 import { ownServices } from "../../../src/internal/application/ownServices.ts"
+import { Lifecycle } from "../../../src/lifecycle/Lifecycle.ts"
 import * as Status from "../../../src/node/Status.ts"
 import { Overview } from "../../../src/observability/Overview.ts"
 import * as MemberRpc from "../../../src/rpc/MemberRpc.ts"
@@ -70,6 +71,22 @@ describe("after a request in a transaction", () => {
     const request = inRequestOf("ada")(Effect.provide(Flags.use((flags) => flags.set("a", "on")), Flags.layer))
     const parts = Layer.provide(ReplicaStore.layerKeyValueStore(), Watched)
     Simulation.runSync({ nodes: 1, parts }, (sim) => sim.on("n0", request))
+    assert.deepStrictEqual(seen(), ["nobody"])
+  })
+
+  it("a handoff has run with the services of the node", () => {
+    const { record, seen } = makeRecorder()
+    const handoff = {
+      name: "test",
+      isEmpty: () => false,
+      statusOf: () => Effect.succeed("Staying" as const),
+      transfer: () => Effect.as(record, true)
+    }
+    Simulation.runSync({ nodes: 2 }, (sim) =>
+      Effect.andThen(
+        sim.advance("3 seconds"),
+        sim.on("n0", inRequestOf("ada")(Lifecycle.use((lifecycle) => lifecycle.runHandoff(handoff))))
+      ))
     assert.deepStrictEqual(seen(), ["nobody"])
   })
 
