@@ -20,3 +20,11 @@ import * as Metric from "effect/Metric"
  * @since 0.1.0
  */
 export const calls = Metric.counter("gossip_rpc_calls_total", { description: "Calls to members" })
+
+/**
+ * The calls that wait for a slot at this worker, by `pool`. Each keeps its payload in the worker's memory.
+ *
+ * @category metrics
+ * @since 0.6.0
+ */
+export const waitingCalls = Metric.gauge("gossip_rpc_waiting_calls", { description: "Calls that wait for a slot" })

@@ -13,12 +13,16 @@ export interface Cell {
   count: number
 }
 
+const keyOf = ({ id }: { readonly id: string }, attributes: Attributes): string =>
+  `${id} ${Object.entries(attributes).sort().join(" ")}`
+
 export class Counters {
   readonly #context: Context.Context<never>
   readonly #attributes: Attributes
   readonly #cells = new Map<string, Cell>()
   readonly #drops = new Map<string, Cell>()
-  readonly #registrations: Array<Metric.Registration> = []
+  /** The latest registration of each series. */
+  readonly #registrations = new Map<string, Metric.Registration>()
 
   // these counters are direct fields to avoid a map lookup for every datagram
   readonly datagramsIn: Cell
@@ -53,8 +57,7 @@ export class Counters {
 
   /** Returns the value of the counter with these attributes. All users of the counter share it. */
   cell(metric: Metric.Counter<number>, attributes: Attributes): Cell {
-    const key = `${metric.id} ${Object.entries(attributes).sort().join(" ")}`
-    return this.#cells.getOrInsertComputed(key, () => this.#register(metric, attributes))
+    return this.#cells.getOrInsertComputed(keyOf(metric, attributes), () => this.#register(metric, attributes))
   }
 
   /** Registers a gauge that reads its value when metrics are exported. */
@@ -69,12 +72,13 @@ export class Counters {
 
   #export<State>(metric: Metric.Metric<number, State>, attributes: Attributes, get: () => State): void {
     const named = Metric.withAttributes(metric, { ...this.#attributes, ...attributes })
-    this.#registrations.push(Metric.registerUnsafe(named, this.#context, { get, update: constVoid, modify: constVoid }))
+    const hooks = { get, update: constVoid, modify: constVoid }
+    this.#registrations.set(keyOf(metric, attributes), Metric.registerUnsafe(named, this.#context, hooks))
   }
 
   /** Removes all metrics of this node. */
   remove(): void {
-    for (const registration of this.#registrations) registration.remove()
+    for (const registration of this.#registrations.values()) registration.remove()
   }
 
   #register(metric: Metric.Counter<number>, attributes: Attributes): Cell {

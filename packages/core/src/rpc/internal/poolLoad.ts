@@ -1,5 +1,5 @@
 /**
- * The state of each member, as a pool's client sees it. `toAny` takes the member with the fewest open calls.
+ * The state of each member, as a pool's client sees it for one RPC. `toAny` takes the member with the fewest open calls.
  *
  * A member that fails at once has no open calls, and would attract all of them. So it sits out one round after a failure,
  * and one more each time that it fails again while others succeed. A round has as many calls as there are members to
