@@ -305,6 +305,21 @@ describe("with simulated nodes", () => {
     }).pipe(Effect.scoped)
   )
 
+  atOneNode(
+    "a lookup gets no service of an earlier caller in its transaction",
+    Brief,
+    Effect.gen(function*() {
+      const prices = yield* GossipPersistedCache.make(lookup, {
+        storeId: "other",
+        timeToLive: () => 0,
+        inMemoryTTL: () => 0
+      })
+      const first = Effect.provideService(prices.get(tea), Shop, { price: 7, lookups: 0 })
+      const second = Effect.updateContext(prices.get(tea), (all: Context.Context<never>) => Context.omit(Shop)(all))
+      assert.deepStrictEqual(yield* committed(Effect.all([first, second])), [7, 10])
+    }).pipe(Effect.scoped)
+  )
+
   for (const [end, run] of [["commit", committed], ["rollback", rolledBack]] as const) {
     it.simulation(
       `a cache with a SQL store outlives the ${end} of its maker`,

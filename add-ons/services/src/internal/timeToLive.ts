@@ -13,3 +13,13 @@ export const exactMillis = (option: string, input: Duration.Input): number =>
     decode(input),
     ({ message }) => new GossipError({ reason: new InvalidOption({ option, problem: message }) })
   )
+
+/** Returns `exactMillis` for one option. It remembers the last text, because a function mostly returns the same one. */
+export const makeExactMillis = (option: string): (input: Duration.Input) => number => {
+  let last: { readonly text: string; readonly millis: number } | undefined
+  return (input) => {
+    if (typeof input !== "string") return exactMillis(option, input)
+    if (last?.text !== input) last = { text: input, millis: exactMillis(option, input) }
+    return last.millis
+  }
+}

@@ -8,7 +8,7 @@
  * Effect reports no rollback, so nothing here needs a cleanup: a private cache is collected with its transaction.
  */
 import * as Cache from "effect/Cache"
-import * as Context from "effect/Context"
+import type * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
@@ -35,17 +35,16 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
   readonly lookup: (key: K) => Effect.Effect<A, E, R>
   readonly storedTTL: (result: Exit.Exit<A, E>, key: K) => number
 }) => {
-  /** The private caches for one primary key, by the level of their transaction. */
-  type PrivateCaches = WeakMap<object, Cache.Cache<K, Loaded<A, E>, E, R>>
-
-  /** An invalidation removes its key. So a lookup is fresh while the entry under which it has begun is still here. */
-  const byId = new Map<string, PrivateCaches>()
+  /** An invalidation removes its key. So a lookup is fresh while the version under which it has begun is still here. */
+  const versions = new Map<string, symbol>()
+  /** The private caches of each transaction level, one for each version of a primary key. */
+  const privateCaches = new WeakMap<object, Map<symbol, Cache.Cache<K, Loaded<A, E>, E, R>>>()
   const committed = new Map<K, { readonly result: Exit.Exit<A, E>; readonly isFresh: () => boolean }>()
 
-  const watch = (id: string): PrivateCaches => {
-    const caches = byId.getOrInsertComputed(id, () => new WeakMap())
-    if (byId.size > maxKeys) byId.delete(byId.keys().next().value!)
-    return caches
+  const watch = (id: string): symbol => {
+    const version = versions.getOrInsertComputed(id, () => Symbol())
+    if (versions.size > maxKeys) versions.delete(versions.keys().next().value!)
+    return version
   }
 
   const share = Effect.fnUntraced(function*(key: K, { isStored, result }: Loaded<A, E>, isFresh: () => boolean) {
@@ -71,7 +70,7 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
     })
     yield* afterEachCommit(transactions, shareAfterLastCommit)
     return loaded
-  }, Effect.updateContext((ofCaller: Context.Context<R>) => Context.merge(services, ofCaller)))
+  })
 
   /** A private cache stands in for both the memory and the store. */
   const timeToLive = (exit: Exit.Exit<Loaded<A, E>, unknown>, key: K): number => {
@@ -83,8 +82,9 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
   return {
     /** Returns whether the transaction of a caller has a private cache for the key. */
     has: (key: K, ofCaller: Context.Context<never>): boolean => {
-      const caches = byId.size === 0 ? undefined : byId.get(PrimaryKey.value(key))
-      return caches !== undefined && findTransactions(ofCaller, sql).some(({ level }) => caches.has(level))
+      const version = versions.size === 0 ? undefined : versions.get(PrimaryKey.value(key))
+      if (version === undefined) return false
+      return findTransactions(ofCaller, sql).some(({ level }) => privateCaches.get(level)?.has(version))
     },
 
     /**
@@ -95,10 +95,16 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
       const id = PrimaryKey.value(key)
       // Either of two transactions can roll back while the other one goes on, so no later call may reuse this lookup.
       const level = transactions.length === 1 ? transactions[0]!.level : {}
-      const caches = watch(id)
-      const loadOwn = (request: K) => load(request, transactions, () => byId.get(id) === caches)
-      const unused = yield* Cache.makeWith(loadOwn, { capacity: inMemory.capacity, timeToLive })
-      const { result } = yield* Cache.get(caches.getOrInsert(level, unused as never), key)
+      const caches = privateCaches.getOrInsertComputed(level, () => new Map())
+      const version = watch(id)
+      const loadOwn = (request: K) => load(request, transactions, () => versions.get(id) === version)
+      const makeCache = Cache.makeWith(loadOwn, {
+        capacity: inMemory.capacity,
+        timeToLive,
+        requireServicesAt: "lookup"
+      })
+      const unused = yield* Effect.setContext(makeCache, services)
+      const { result } = yield* Cache.get(caches.getOrInsert(version, unused as never), key)
       return yield* result
     }),
 
@@ -109,8 +115,8 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
     },
 
     markStale: (selection: Selection): void => {
-      if (selection === "All") byId.clear()
-      else for (const id of selection) byId.delete(id)
+      if (selection === "All") versions.clear()
+      else for (const id of selection) versions.delete(id)
     }
   }
 }
