@@ -1,14 +1,15 @@
 /**
- * Time limits, and the only two things that a node does differently under Effect's `TestClock`.
+ * Time limits, and the only three things that a node does differently under Effect's `TestClock`.
  *
  * That clock advances only when the test adjusts it, and a test cannot do so while it waits for a layer to start or to
  * close. Without {@link withinAtStop} and {@link startingAge}, such a test would hang unless it uses the testkit.
- * `docs/reference/testing.md` explains both exceptions to users.
+ * {@link measuresWork} is the third exception. `docs/reference/testing.md` explains them to users.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
+import { MixedScheduler, type Scheduler } from "effect/Scheduler"
 import type { TestClock } from "effect/testing/TestClock"
 
 /** Runs an effect with a timeout of `millis`, and returns `undefined` if the effect takes longer. */
@@ -66,6 +67,13 @@ const testClockAge = 10_000
  * 0, because an attacker could otherwise replay the datagrams from just before a restart.
  */
 export const startingAge = (clock: Clock.Clock): number => isTestClock(clock) ? testClockAge : 0
+
+/**
+ * Returns whether time passes while code computes. It does not under `TestClock`, or with the scheduler of a simulation. A
+ * node then takes no breaks (`breaks.ts`), because each jump of the clock would look like work, and change the test's course.
+ */
+export const measuresWork = (clock: Clock.Clock, scheduler: Scheduler): boolean =>
+  !isTestClock(clock) && scheduler instanceof MixedScheduler
 
 /**
  * Detects `TestClock`. Do not export this function, because any code that calls it can behave differently in a test

@@ -1,0 +1,66 @@
+/** `node worker.ts LOCAL_DIRECTORY`: a process whose handlers block it. They sleep, so that they do not load the machine. */
+import { DurableEntity, GossipCluster } from "@effect-gossip/cluster"
+import { Gossip } from "@effect-gossip/core"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import { Clock, Effect, Layer, Schedule, Schema } from "effect"
+import { Chat, Jobs, layerNode, listeners, Plain, shardingConfig, Stored } from "./application.ts"
+
+const cell = new Int32Array(new SharedArrayBuffer(4))
+const burst = { handled: 0, inThisTurn: 0, mostInOneTurn: 0 }
+
+// A timer runs once in each turn of the event loop that takes over 1 ms.
+setInterval(() => {
+  burst.inThisTurn = 0
+}, 1)
+
+const work = ({ millis }: { readonly millis: number }): Effect.Effect<void> =>
+  Effect.sync(() => {
+    if (millis === 0) return
+    burst.handled++
+    burst.inThisTurn++
+    burst.mostInOneTurn = Math.max(burst.mostInOneTurn, burst.inThisTurn)
+    Atomics.wait(cell, 0, 0, millis)
+  })
+
+const JobsLive = Jobs.toLayer({
+  Run: work,
+  AwaitBurst: Effect.fnUntraced(function*({ count }) {
+    yield* Effect.repeat(Effect.void, { until: () => burst.handled >= count, schedule: Schedule.spaced(20) })
+    const { mostInOneTurn } = burst
+    Object.assign(burst, { handled: 0, mostInOneTurn: 0 })
+    return mostInOneTurn
+  })
+})
+
+const Servers = Layer.mergeAll(MemberRpc.layerServer(Jobs), MemberRpc.layerPool("jobs", Jobs, { concurrency: 100 }))
+
+const Listeners = Layer.effectDiscard(Chat.use((chat) => {
+  const listen = (channel: string) => chat.channel(channel).listen(({ payload }) => work(payload))
+  return Effect.andThen(listen("one"), Effect.replicateEffect(listen("many"), listeners))
+}))
+
+const job = { payload: Schema.Struct({ millis: Schema.Int }) }
+
+const StoredLive = DurableEntity.make(Stored, { state: Schema.Int, initial: 0, timer: job, task: job }).toLayer(
+  (state) => ({
+    Run: ({ payload }) => Effect.asVoid(Effect.andThen(work(payload), state.update((count) => count + 1))),
+    SetTimer: ({ payload: { at, millis } }) =>
+      Effect.flatMap(Clock.currentTimeMillis, (now) => state.setTimer({ millis }, { after: Math.max(1, at - now) })),
+    AddTasks: ({ payload: { count, millis } }) =>
+      Effect.replicateEffect(state.addTask({ millis }), count, { discard: true }),
+    onTimer: ({ payload }) => work(payload)
+  }),
+  { onTask: ({ payload }) => work(payload) }
+)
+
+const Node = layerNode(process.argv[2]!)
+
+// The layers of the entities do not get the node, and must take its breaks all the same.
+const Entities = Layer.merge(Plain.toLayer({ Run: ({ payload }) => work(payload) }), StoredLive).pipe(
+  Layer.provide(Layer.provide(GossipCluster.layer({ storage: "leases", shardingConfig }), Node))
+)
+
+const App = Layer.provide(Layer.merge(Servers, Listeners), [JobsLive, Chat.layer]).pipe(Gossip.provideNode(Node))
+
+NodeRuntime.runMain(Layer.launch(Layer.provideMerge(App, Entities)))
