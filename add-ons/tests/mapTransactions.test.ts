@@ -76,6 +76,18 @@ describe("a transaction that holds the connection of the store", () => {
     assert.deepStrictEqual(stored, Option.some("on"))
   })
 
+  it("only delays the write of a fiber whose own transaction has ended", () => {
+    const program = Effect.gen(function*() {
+      const writer = yield* inTransaction(Effect.forkScoped(Effect.delay(set("on"), "1 second")))
+      yield* inTransaction(Effect.sleep("30 seconds"))
+      yield* Fiber.join(writer)
+    })
+    assert.deepStrictEqual(
+      run(Effect.andThen(Effect.provide(program, Flags.layer), readAfterReopening)),
+      Option.some("on")
+    )
+  })
+
   it("only delays a write from outside", () => {
     const stored = run(Effect.gen(function*() {
       const flags = yield* Layer.build(Flags.layer)

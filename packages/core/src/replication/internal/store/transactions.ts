@@ -9,8 +9,10 @@
 import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
+import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
-import { type AsOwner, hasTransaction } from "../../../internal/application/ownServices.ts"
+import { activeTransactionConnection } from "effect/sql/SqlClient"
+import { type AsOwner, transactionsIn } from "../../../internal/application/ownServices.ts"
 import { fail, type ReplicationError, StoreFailed } from "../../errors.ts"
 import type { Store } from "../../ReplicaStore.ts"
 
@@ -23,15 +25,31 @@ const blocked = (collection: string, operation: StoreFailed["operation"], advice
   return new StoreFailed({ collection, operation, cause: new Error(problem) })
 }
 
-/** Runs `limited` instead of `effect` if the store may wait for a transaction of the caller. */
-const ifMayDeadlock = <A, E, R, E2>(
+/**
+ * Runs an effect that waits for the store. If the store may in turn wait for a transaction of the caller, then `onBlocked` runs
+ * beside it after each `interval`, for as long as that transaction is open. A result of `onBlocked` ends the wait.
+ */
+const watchForDeadlock = <A, E, R, E2>(
   store: Store,
   effect: Effect.Effect<A, E, R>,
-  limited: () => Effect.Effect<A, E2, R>
-): Effect.Effect<A, E | E2, R> =>
-  store.mayShareConnection === true
-    ? Effect.withFiber<A, E | E2, R>(({ context }) => hasTransaction(context) ? limited() : effect)
-    : effect
+  interval: number,
+  onBlocked: Effect.Effect<Option.Option<A>, E2>
+): Effect.Effect<A, E | E2, R> => {
+  if (store.mayShareConnection !== true) return effect
+  return Effect.withFiber(({ context }) => {
+    const transactions = transactionsIn(context)
+    if (transactions.length === 0) return effect
+    const watch = Effect.gen(function*() {
+      while (true) {
+        yield* Effect.sleep(interval)
+        const open = yield* Effect.filter(transactions, (it) => Effect.isSuccess(activeTransactionConnection(it)))
+        const result = open.length > 0 ? yield* onBlocked : Option.none()
+        if (Option.isSome(result)) return result.value
+      }
+    })
+    return Effect.raceFirst(effect, watch)
+  })
+}
 
 /** Runs the opening of a collection's store, and later its finalizers, with the services of the node. */
 export const openAsNode = Effect.fnUntraced(function*<A, E>(
@@ -42,21 +60,17 @@ export const openAsNode = Effect.fnUntraced(function*<A, E>(
 ): Effect.fn.Return<A, E | ReplicationError<StoreFailed>, Scope.Scope> {
   const scope = yield* Scope.make()
   yield* Scope.addFinalizerExit(yield* Effect.scope, (exit: Exit.Exit<unknown, unknown>) => {
-    const close = asNode(Scope.close(scope, exit))
-    // After the limit, the store finishes closing when the transaction has ended.
-    return ifMayDeadlock(
-      store,
-      close,
-      () =>
-        Effect.flatMap(
-          Effect.forkDetach(close),
-          (fiber) => Effect.asVoid(Effect.timeoutOption(Fiber.join(fiber), maxWait))
-        )
+    // If the caller stops waiting, the store finishes closing when the transaction has ended.
+    const close = Effect.flatMap(
+      Effect.forkDetach(asNode(Scope.close(scope, exit)), { startImmediately: true, uninterruptible: true }),
+      Fiber.join
     )
+    return watchForDeadlock(store, close, maxWait, Effect.succeedSome(undefined))
   })
-  const open = Scope.provide(asNode(opening), scope)
-  const orElse = () => fail(blocked(collection, "open", "Open the map or CRDT before the transaction begins"))
-  return yield* ifMayDeadlock(store, open, () => Effect.timeoutOrElse(open, { duration: maxWait, orElse }))
+  const refuse = Effect.suspend(() =>
+    fail(blocked(collection, "open", "Open the map or CRDT before the transaction begins"))
+  )
+  return yield* watchForDeadlock(store, Scope.provide(asNode(opening), scope), maxWait, refuse)
 })
 
 /** The commit on which a store works. */
@@ -69,20 +83,22 @@ export interface RunningCommit {
 
 /**
  * Limits the wait of a write. It fails all waiting writes, and not only this one, which may wait for the key's lock behind
- * one of them. So each error means what it always does: the write is in memory, and will be stored later.
+ * one of them. So each error means what it always does: the write is in memory, and the node keeps trying to store it.
  */
 export const limitWrite = <A, E, R>(
   store: Store,
   collection: string,
   runningCommit: () => RunningCommit | undefined,
   write: Effect.Effect<A, E, R>
-): Effect.Effect<A, E, R> =>
-  ifMayDeadlock(store, write, () => {
-    const check = Effect.suspend(() => {
-      const commit = runningCommit()
-      if (commit === undefined || commit.age() < maxWait) return Effect.void
-      const advice = "The write has happened, and will be stored after the transaction. Write outside of transactions"
-      return commit.failWrites(blocked(collection, "commit", advice))
-    })
-    return Effect.raceFirst(write, Effect.forever(Effect.delay(check, maxWait / 10)))
+): Effect.Effect<A, E, R> => {
+  if (store.mayShareConnection !== true) return write
+  const failIfLate = Effect.suspend(() => {
+    const commit = runningCommit()
+    if (commit === undefined || commit.age() < maxWait) return Effect.succeedNone
+    const advice =
+      "The write has happened in memory, and is stored after the transaction if the map or CRDT stays open. " +
+      "Write outside of transactions"
+    return Effect.as(commit.failWrites(blocked(collection, "commit", advice)), Option.none())
   })
+  return watchForDeadlock(store, write, maxWait / 10, failIfLate)
+}
