@@ -12,7 +12,9 @@ const seed = 1
 
 const strategies = {
   "DirectMail: the origin sends to all nodes": DirectMail.layer(),
-  "RumorMongering: each node tells random peers, until it loses interest": RumorMongering.layer({ k: 2 }),
+  "RumorMongering: each node tells two neighbors and random peers, until it loses interest": RumorMongering.layer({
+    k: 2
+  }),
   "DirectMailWithRepair, the default: nodes also announce what they have": DirectMailWithRepair.layer()
 }
 

@@ -38,7 +38,9 @@ export const command = Command.make(
       Flag.withDefault(false)
     ),
     eager: Flag.Boolean("eager").pipe(
-      Flag.withDescription("Whether rumor mongering makes its contacts without waiting for a round"),
+      Flag.withDescription(
+        "Whether rumor mongering makes its contacts without waiting for a round, and also tells two neighbors in a ring"
+      ),
       Flag.withDefault(true)
     ),
     timing: Flags.timing("asynchronous"),

@@ -94,7 +94,9 @@ export const command = Command.make(
     }),
     hunting: int("hunting", "Other peers that are tried when a contact was refused", { min: 0, max: 100, default: 0 }),
     eager: Flag.Boolean("eager").pipe(
-      Flag.withDescription("Make contacts without waiting for a round, as nodes do by default"),
+      Flag.withDescription(
+        "Push without waiting for a round, with feedback also to two neighbors in a ring, as nodes do by default"
+      ),
       Flag.withDefault(false)
     ),
     timing: Flag.Literals("timing", ["synchronous", "asynchronous", "both"]).pipe(
