@@ -16,3 +16,18 @@ it.live("after kill -9, two other processes declare the member dead without a su
     assert.isBelow(yield* cluster.stop("SIGKILL"), 4500)
     assert.strictEqual(yield* cluster.falseDeaths, 0)
   }).pipe(Effect.provide(NodeServices.layer)))
+
+it.live("an added process still runs when the finalizer of the benchmark counts the false deaths", () =>
+  Effect.gen(function*() {
+    let running = 0
+    yield* Effect.scoped(Effect.gen(function*() {
+      const cluster = yield* Cluster.start([process.execPath, program], 2)
+      yield* Effect.addFinalizer(() =>
+        Effect.map(Effect.orDie(cluster.usage), (answers) => {
+          running = answers.length
+        })
+      )
+      yield* cluster.add()
+    }))
+    assert.strictEqual(running, 3)
+  }).pipe(Effect.provide(NodeServices.layer)))

@@ -15,7 +15,7 @@
  * usage ID        usage ID CPU_MICROS BYTES      its CPU time and its sent bytes so far
  * ```
  */
-import { Array, Effect, FileSystem, Option } from "effect"
+import { Array, Effect, FileSystem, Option, Scope } from "effect"
 import { randomBytes, randomUUID } from "node:crypto"
 import { type Child, run, startCommand } from "../../../../tests/support/processes.ts"
 import { freePort } from "../../../../tests/support/servers/freePort.ts"
@@ -86,6 +86,8 @@ const usageOf = Effect.fnUntraced(function*(member: Process) {
 
 /** Starts the processes of a new cluster. They are killed when the scope closes, even if they are frozen. */
 export const start = Effect.fnUntraced(function*([command, ...args]: Program, size: number, spread: Spread = "direct") {
+  // Processes that `add` starts must not end before the finalizers that the caller registers after this function.
+  const scope = yield* Scope.fork(yield* Effect.scope)
   const key = randomBytes(32).toString("base64")
   const seedPort = yield* freePort
   const started: Array<Process> = []
@@ -107,7 +109,7 @@ export const start = Effect.fnUntraced(function*([command, ...args]: Program, si
       NODE_COMPILE_CACHE: compileCache
     }
     const startedAt = now()
-    const child = yield* startCommand(command, args, { env })
+    const child = yield* Scope.provide(startCommand(command, args, { env }), scope)
     const [pid] = yield* awaitEvent({ name, child }, "ready")
     const added: Process = { name, child, pid: pid!, startedAt }
     started.push(added)

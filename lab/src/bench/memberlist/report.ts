@@ -21,15 +21,23 @@ export const figuresOf = (rows: ReadonlyArray<Row>) =>
 
 /** Returns the checks of the rows that have a target. */
 export const checksOf = (rows: ReadonlyArray<Row>): ReadonlyArray<Check> => {
-  const medianOf = (name: string, library: Library): number | undefined => {
+  const quantileOf = (fraction: number) => (name: string, library: Library): number | undefined => {
     const row = rows.find((row) => row.name === name)
-    return row && quantile(row[library], 0.5)
+    return row && quantile(row[library], fraction)
   }
+  const [medianOf, slowestOf] = [quantileOf(0.5), quantileOf(1)]
   const ratio = (title: string, unit: string, atMost: number, ours?: number, other?: number): ReadonlyArray<Check> =>
     ours === undefined || other === undefined ? [] : [{ title, value: ours / other, unit, atMost }]
   const rumor = "rumorMongeringTime"
   return [
     ...ratio("time of a rumor", "× memberlist", 0.2, medianOf(rumor, "gossip"), medianOf(rumor, "memberlist")),
+    ...ratio(
+      "time of the slowest rumor",
+      "× memberlist",
+      0.5,
+      slowestOf(rumor, "gossip"),
+      slowestOf(rumor, "memberlist")
+    ),
     ...ratio(
       "CPU time of a start with the compile cache",
       "× without it",
