@@ -44,6 +44,10 @@ describe("a transaction that holds the connection of the store", () => {
     set: set("on"),
     setAll: Flags.use((flags) => flags.setAll([["a", "on"]])),
     update: Flags.use((flags) => flags.update("a", () => Option.some("on"))),
+    "a set that has outlived its savepoint": Effect.gen(function*() {
+      const sql = Option.getOrThrow(yield* Effect.serviceOption(SqlClient.SqlClient))
+      yield* Fiber.join(yield* Effect.orDie(sql.withTransaction(Effect.forkChild(set("on")))))
+    }),
     "a set behind another writer of the key": Effect.gen(function*() {
       const sql = yield* Effect.serviceOption(SqlClient.SqlClient)
       const services = yield* Effect.context<Flags>()

@@ -11,7 +11,7 @@ import type * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
-import { activeTransactionConnection } from "effect/sql/SqlClient"
+import { activeTransactionConnection, type TransactionConnection } from "effect/sql/SqlClient"
 import { type AsOwner, transactionsIn } from "../../../internal/application/ownServices.ts"
 import { fail, type ReplicationError, StoreFailed } from "../../errors.ts"
 import type { Store } from "../../ReplicaStore.ts"
@@ -23,6 +23,12 @@ const blocked = (collection: string, operation: StoreFailed["operation"], advice
   const problem = `it has not answered within ${maxWait / 1000} s, and a SQL transaction that waits for it may hold ` +
     `the connection that it needs. ${advice}`
   return new StoreFailed({ collection, operation, cause: new Error(problem) })
+}
+
+/** The end of a savepoint says nothing about the transaction around it. */
+const mayBeOpen = (transaction: TransactionConnection.Service): Effect.Effect<boolean> => {
+  const [, depth] = transaction
+  return depth > 0 ? Effect.succeed(true) : Effect.isSuccess(activeTransactionConnection(transaction))
 }
 
 /**
@@ -42,7 +48,7 @@ const watchForDeadlock = <A, E, R, E2>(
     const watch = Effect.gen(function*() {
       while (true) {
         yield* Effect.sleep(interval)
-        const open = yield* Effect.filter(transactions, (it) => Effect.isSuccess(activeTransactionConnection(it)))
+        const open = yield* Effect.filter(transactions, mayBeOpen)
         const result = open.length > 0 ? yield* onBlocked : Option.none()
         if (Option.isSome(result)) return result.value
       }
