@@ -10,19 +10,29 @@ const payload = { millis: Schema.Int }
 
 export class Jobs extends RpcGroup.make(
   Rpc.make("Run", { payload }),
+  /** Calls one entity of this process so many times at once. */
+  Rpc.make("CallLocally", { payload: { ...payload, count: Schema.Int } }),
   /** Waits until so many handlers have run, and returns the most that have run in one turn of the event loop. */
   Rpc.make("AwaitBurst", { payload: { count: Schema.Int }, success: Schema.Int })
 ) {}
 
 export class Chat extends Topic.Service<Chat>()("bursts/Chat", { payload: Schema.Struct(payload) }) {}
 
-export const Plain = Entity.make("Plain", [Rpc.make("Run", { payload })])
+export const Plain = Entity.make("Plain", [
+  Rpc.make("Run", { payload }),
+  /** Blocks in the function of its handler, and not in the effect. */
+  Rpc.make("RunAtOnce", { payload })
+])
 
 export const Stored = Entity.make("Stored", [
   Rpc.make("Run", { payload }),
+  Rpc.make("RunAtOnce", { payload }),
   Rpc.make("SetTimer", { payload: { ...payload, at: Schema.Finite } }),
   Rpc.make("AddTasks", { payload: { ...payload, count: Schema.Int } })
 ])
+
+/** An entity whose id begins with this prefix blocks while it builds its handlers. */
+export const slowPrefix = "slow-"
 
 export const listeners = 40
 

@@ -4,7 +4,8 @@ import { Gossip } from "@effect-gossip/core"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Clock, Effect, Layer, Schedule, Schema } from "effect"
-import { Chat, Jobs, layerNode, listeners, Plain, shardingConfig, Stored } from "./application.ts"
+import { Entity } from "effect/cluster"
+import { Chat, Jobs, layerNode, listeners, Plain, shardingConfig, slowPrefix, Stored } from "./application.ts"
 
 const cell = new Int32Array(new SharedArrayBuffer(4))
 const burst = { handled: 0, inThisTurn: 0, mostInOneTurn: 0 }
@@ -14,17 +15,24 @@ setInterval(() => {
   burst.inThisTurn = 0
 }, 1)
 
-const work = ({ millis }: { readonly millis: number }): Effect.Effect<void> =>
-  Effect.sync(() => {
-    if (millis === 0) return
-    burst.handled++
-    burst.inThisTurn++
-    burst.mostInOneTurn = Math.max(burst.mostInOneTurn, burst.inThisTurn)
-    Atomics.wait(cell, 0, 0, millis)
-  })
+const block = ({ millis }: { readonly millis: number }): void => {
+  if (millis === 0) return
+  burst.handled++
+  burst.inThisTurn++
+  burst.mostInOneTurn = Math.max(burst.mostInOneTurn, burst.inThisTurn)
+  Atomics.wait(cell, 0, 0, millis)
+}
+
+const work = (job: { readonly millis: number }): Effect.Effect<void> => Effect.sync(() => block(job))
+
+const build = Entity.CurrentAddress.useSync(({ entityId }) => block({ millis: entityId.startsWith(slowPrefix) ? 25 : 0 }))
 
 const JobsLive = Jobs.toLayer({
   Run: work,
+  CallLocally: Effect.fnUntraced(function*({ count, millis }) {
+    const call = (yield* Plain.client)("0").RunAtOnce({ millis })
+    yield* Effect.orDie(Effect.replicateEffect(call, count, { concurrency: "unbounded" }))
+  }),
   AwaitBurst: Effect.fnUntraced(function*({ count }) {
     yield* Effect.repeat(Effect.void, { until: () => burst.handled >= count, schedule: Schedule.spaced(20) })
     const { mostInOneTurn } = burst
@@ -43,7 +51,8 @@ const Listeners = Layer.effectDiscard(Chat.use((chat) => {
 const job = { payload: Schema.Struct({ millis: Schema.Int }) }
 
 const StoredLive = DurableEntity.make(Stored, { state: Schema.Int, initial: 0, timer: job, task: job }).toLayer(
-  (state) => ({
+  (state) => Effect.as(build, {
+    RunAtOnce: ({ payload }) => Effect.succeed(block(payload)),
     Run: ({ payload }) => Effect.asVoid(Effect.andThen(work(payload), state.update((count) => count + 1))),
     SetTimer: ({ payload: { at, millis } }) =>
       Effect.flatMap(Clock.currentTimeMillis, (now) => state.setTimer({ millis }, { after: Math.max(1, at - now) })),
@@ -54,11 +63,16 @@ const StoredLive = DurableEntity.make(Stored, { state: Schema.Int, initial: 0, t
   { onTask: ({ payload }) => work(payload) }
 )
 
+const PlainLive = Plain.toLayer(Effect.as(build, Plain.of({
+  Run: ({ payload }) => work(payload),
+  RunAtOnce: ({ payload }) => Effect.succeed(block(payload))
+})))
+
 const Node = layerNode(process.argv[2]!)
 
 // The layers of the entities do not get the node, and must take its breaks all the same.
-const Entities = Layer.merge(Plain.toLayer({ Run: ({ payload }) => work(payload) }), StoredLive).pipe(
-  Layer.provide(Layer.provide(GossipCluster.layer({ storage: "leases", shardingConfig }), Node))
+const Entities = Layer.merge(PlainLive, StoredLive).pipe(
+  Layer.provideMerge(Layer.provide(GossipCluster.layer({ storage: "leases", shardingConfig }), Node))
 )
 
 const App = Layer.provide(Layer.merge(Servers, Listeners), [JobsLive, Chat.layer]).pipe(Gossip.provideNode(Node))

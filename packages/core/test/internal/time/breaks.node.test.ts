@@ -1,14 +1,16 @@
 /** A node with a real event loop. Its handlers only move its wall clock forward, so that the tests are quick. */
 import { assert, describe, it } from "@effect/vitest"
-import { Clock, Deferred, Effect, Fiber, Layer, Logger, Schedule, Schema, type Scope, Stream } from "effect"
+import { Clock, Context, Deferred, Effect, Fiber, Layer, Logger, Metric, Schedule, Schema, type Scope, Stream } from "effect"
 import { constVoid } from "effect/Function"
 import { Rpc, RpcGroup } from "effect/rpc"
-import { Address, Gossip, MemoryTransport, Swim, Topic } from "../../../src/index.ts"
+import { Address, Gossip, MemoryTransport, ReplicatedMap, Swim, Topic } from "../../../src/index.ts"
 import { Listeners, type WatchedListener } from "../../../src/internal/application/listeners.ts"
 import { LocalNode } from "../../../src/node/LocalNode.ts"
 import * as MemberRpc from "../../../src/rpc/MemberRpc.ts"
 
 class Chat extends Topic.Service<Chat>()("Chat", { payload: Schema.String, capacity: 16 }) {}
+
+class Rows extends ReplicatedMap.Service<Rows>()("Rows", { key: Schema.Int, value: Schema.Int }) {}
 
 const Jobs = RpcGroup.make(Rpc.make("Run"))
 
@@ -63,9 +65,80 @@ describe("a listener that waits for a break", () => {
       const seen = { messages: 0, gaps: 0 }
       const onMessage = () => Effect.map(compute(100), () => seen.messages++)
       yield* chat.listen({ onMessage, onGap: () => Effect.sync(() => seen.gaps++) })
-      yield* Effect.replicateEffect(chat.publish("x".repeat(60)), 3000, { discard: true })
-      yield* until(() => seen.messages === 3000 || seen.gaps > 0)
-      assert.deepStrictEqual(seen, { messages: 3000, gaps: 0 })
+      yield* Effect.replicateEffect(chat.publish("x".repeat(60)), 12_000, { discard: true })
+      yield* until(() => seen.messages === 12_000 || seen.gaps > 0)
+      assert.deepStrictEqual(seen, { messages: 12_000, gaps: 0 })
+    })))
+
+  it.live("of a map does not lag behind the writes during its breaks", () =>
+    withNode(Effect.fnUntraced(function*(compute) {
+      const rows = Context.get(yield* Layer.build(Rows.layer), Rows)
+      const seen = { lags: 0, hasLast: false }
+      yield* rows.listen((change) =>
+        Effect.map(compute(20), () => {
+          if (change._tag === "Lagged") seen.lags++
+          else seen.hasLast ||= change._tag === "Set" && change.key === 3999
+        })
+      )
+      for (let key = 0; key < 4000; key++) yield* Effect.andThen(rows.set(key, key), rows.delete(key - 100))
+      yield* until(() => seen.hasLast)
+      assert.strictEqual(seen.lags, 0)
+    })))
+})
+
+/** Returns the most calls of `countRun` in one turn of the event loop. */
+const mostInOneTurn = Effect.fnUntraced(function*<E, R>(burst: (countRun: () => void) => Effect.Effect<unknown, E, R>) {
+  let [inThisTurn, most] = [0, 0]
+  const nextTurn = Effect.map(Effect.yieldNow, () => {
+    inThisTurn = 0
+  })
+  yield* Effect.forkChild(Effect.forever(nextTurn, { disableYield: true }))
+  yield* burst(() => {
+    inThisTurn++
+    most = Math.max(most, inThisTurn)
+  })
+  return most
+})
+
+describe("calls that have waited for a slot take breaks", () => {
+  it.live("at a server, if all slots become free at once", () =>
+    withNode(Effect.fnUntraced(function*(compute) {
+      const most = yield* mostInOneTurn(Effect.fnUntraced(function*(countRun) {
+        const release = yield* Deferred.make<void>()
+        let started = 0
+        const run = Effect.suspend(() => {
+          started++
+          return started <= 20 ? Deferred.await(release) : Effect.map(compute(100), countRun)
+        })
+        yield* Layer.build(Layer.provide(MemberRpc.layerServer(Jobs, { concurrency: 20 }), Jobs.toLayer({ Run: () => run })))
+        const jobs = (yield* MemberRpc.client(Jobs)).to("a")
+        const burst = yield* Effect.forkChild(Effect.replicateEffect(jobs.Run(), 40, { concurrency: "unbounded" }))
+        yield* Effect.andThen(until(() => started === 20), Effect.sleep(20))
+        yield* Deferred.succeed(release, undefined)
+        yield* Fiber.join(burst)
+      }))
+      assert.isAtMost(most, 2)
+    })))
+
+  it.live("in the backlog of a pool, if the function of the handler computes", () =>
+    withNode(Effect.fnUntraced(function*(compute) {
+      const gauge = Metric.withAttributes(MemberRpc.Metrics.waitingCalls, { node: "a", pool: "jobs" })
+      let mostWaiting = 0
+      const most = yield* mostInOneTurn(Effect.fnUntraced(function*(countRun) {
+        const Run = () => {
+          Effect.runSync(Effect.map(compute(100), countRun))
+          return Effect.map(Metric.value(gauge), ({ value }) => {
+            mostWaiting = Math.max(mostWaiting, value)
+          })
+        }
+        yield* Layer.build(Layer.provide(MemberRpc.layerPool("jobs", Jobs, { concurrency: 100 }), Jobs.toLayer({ Run })))
+        const jobs = (yield* MemberRpc.pool("jobs", Jobs)).toAny()
+        yield* jobs.Run()
+        yield* Effect.replicateEffect(jobs.Run(), 40, { concurrency: "unbounded" })
+      }))
+      assert.isAtMost(most, 2)
+      // They wait in the backlog, from which a stop can give them back.
+      assert.isAbove(mostWaiting, 0)
     })))
 })
 
