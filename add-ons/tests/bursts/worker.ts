@@ -25,7 +25,9 @@ const block = ({ millis }: { readonly millis: number }): void => {
 
 const work = (job: { readonly millis: number }): Effect.Effect<void> => Effect.sync(() => block(job))
 
-const build = Entity.CurrentAddress.useSync(({ entityId }) => block({ millis: entityId.startsWith(slowPrefix) ? 25 : 0 }))
+const build = Entity.CurrentAddress.useSync(({ entityId }) =>
+  block({ millis: entityId.startsWith(slowPrefix) ? 25 : 0 })
+)
 
 const JobsLive = Jobs.toLayer({
   Run: work,
@@ -63,10 +65,13 @@ const StoredLive = DurableEntity.make(Stored, { state: Schema.Int, initial: 0, t
   { onTask: ({ payload }) => work(payload) }
 )
 
-const PlainLive = Plain.toLayer(Effect.as(build, Plain.of({
-  Run: ({ payload }) => work(payload),
-  RunAtOnce: ({ payload }) => Effect.succeed(block(payload))
-})))
+const PlainLive = Plain.toLayer(Effect.as(
+  build,
+  Plain.of({
+    Run: ({ payload }) => work(payload),
+    RunAtOnce: ({ payload }) => Effect.succeed(block(payload))
+  })
+))
 
 const Node = layerNode(process.argv[2]!)
 

@@ -1,6 +1,19 @@
 /** A node with a real event loop. Its handlers only move its wall clock forward, so that the tests are quick. */
 import { assert, describe, it } from "@effect/vitest"
-import { Clock, Context, Deferred, Effect, Fiber, Layer, Logger, Metric, Schedule, Schema, type Scope, Stream } from "effect"
+import {
+  Clock,
+  Context,
+  Deferred,
+  Effect,
+  Fiber,
+  Layer,
+  Logger,
+  Metric,
+  Schedule,
+  Schema,
+  type Scope,
+  Stream
+} from "effect"
 import { constVoid } from "effect/Function"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { Address, Gossip, MemoryTransport, ReplicatedMap, Swim, Topic } from "../../../src/index.ts"
@@ -29,11 +42,11 @@ const withNode = <A, E>(
     const clock: Clock.Clock = Object.assign(Object.create(real), {
       currentTimeMillisUnsafe: () => real.currentTimeMillisUnsafe() + computed
     })
-    const compute = (millis: number) =>
-      Effect.sync(() => {
-        computed += millis
-      })
-    return Effect.scoped(program(compute)).pipe(
+    const computeNow = (millis: number): void => {
+      computed += millis
+    }
+    const compute = (millis: number) => Effect.sync(() => computeNow(millis))
+    return Effect.scoped(program(compute, computeNow)).pipe(
       Effect.provide(Gossip.provideNode(Chat.layer, Node)),
       Effect.provideService(Clock.Clock, clock)
     )
@@ -110,7 +123,9 @@ describe("calls that have waited for a slot take breaks", () => {
           started++
           return started <= 20 ? Deferred.await(release) : Effect.map(compute(100), countRun)
         })
-        yield* Layer.build(Layer.provide(MemberRpc.layerServer(Jobs, { concurrency: 20 }), Jobs.toLayer({ Run: () => run })))
+        yield* Layer.build(
+          Layer.provide(MemberRpc.layerServer(Jobs, { concurrency: 20 }), Jobs.toLayer({ Run: () => run }))
+        )
         const jobs = (yield* MemberRpc.client(Jobs)).to("a")
         const burst = yield* Effect.forkChild(Effect.replicateEffect(jobs.Run(), 40, { concurrency: "unbounded" }))
         yield* Effect.andThen(until(() => started === 20), Effect.sleep(20))
@@ -121,17 +136,20 @@ describe("calls that have waited for a slot take breaks", () => {
     })))
 
   it.live("in the backlog of a pool, if the function of the handler computes", () =>
-    withNode(Effect.fnUntraced(function*(compute) {
+    withNode(Effect.fnUntraced(function*(_, computeNow) {
       const gauge = Metric.withAttributes(MemberRpc.Metrics.waitingCalls, { node: "a", pool: "jobs" })
       let mostWaiting = 0
       const most = yield* mostInOneTurn(Effect.fnUntraced(function*(countRun) {
         const Run = () => {
-          Effect.runSync(Effect.map(compute(100), countRun))
+          computeNow(100)
+          countRun()
           return Effect.map(Metric.value(gauge), ({ value }) => {
             mostWaiting = Math.max(mostWaiting, value)
           })
         }
-        yield* Layer.build(Layer.provide(MemberRpc.layerPool("jobs", Jobs, { concurrency: 100 }), Jobs.toLayer({ Run })))
+        yield* Layer.build(
+          Layer.provide(MemberRpc.layerPool("jobs", Jobs, { concurrency: 100 }), Jobs.toLayer({ Run }))
+        )
         const jobs = (yield* MemberRpc.pool("jobs", Jobs)).toAny()
         yield* jobs.Run()
         yield* Effect.replicateEffect(jobs.Run(), 40, { concurrency: "unbounded" })

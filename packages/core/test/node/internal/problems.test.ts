@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Problems } from "../../../src/node/internal/problems.ts"
+import { Problems } from "../../../src/node/problems.ts"
 import type { Diagnosis } from "../../../src/node/Status.ts"
 
 const raisedAt = (times: ReadonlyArray<number>, diagnosis: Diagnosis = { kind: "Disk" }) => {
