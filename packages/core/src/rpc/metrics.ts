@@ -6,7 +6,7 @@
 import * as Metric from "effect/Metric"
 
 /**
- * The calls that this node has made with `MemberRpc.client`, by `outcome`. A call counts once, when it ends. This also
+ * The calls that this node has made with a client or a pool, by `outcome`. A call counts once, when it ends. This also
  * holds for a call that returns a stream.
  *
  * - `Succeeded`: the handler has answered. With the option `discard`, the handler has started.

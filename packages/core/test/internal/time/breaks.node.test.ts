@@ -34,7 +34,8 @@ const Node = Gossip.layer({ name: "a" }).pipe(
 
 const withNode = <A, E>(
   program: (
-    compute: (millis: number) => Effect.Effect<void>
+    compute: (millis: number) => Effect.Effect<void>,
+    computeNow: (millis: number) => void
   ) => Effect.Effect<A, E, Gossip.Services | Chat | Scope.Scope>
 ) =>
   Clock.clockWith((real) => {
