@@ -3,8 +3,8 @@ import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
 import { Lease, LeaseStore } from "@effect-gossip/lease"
 import { TestNodes } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Context, Effect, Layer } from "effect"
-import { MessageStorage, RunnerStorage } from "effect/cluster"
+import { Context, Effect, Exit, Layer, Scope } from "effect"
+import { MessageStorage, RunnerStorage, Sharding } from "effect/cluster"
 import { TestClock } from "effect/testing"
 
 const node = (name: string, port: number) =>
@@ -63,8 +63,17 @@ it.effect("the storage byo fails the start if one of its layers is missing, and 
     assert.include(yield* problemWith(RunnerStorage.layerMemory), "byo needs a layer for MessageStorage")
   }))
 
-it.effect("a runner starts after another one of the same layer", () =>
-  Layer.build(Layer.provide(runner("b", 2), runner("a", 1))))
+it.effect("a runner starts although it sees the storage of another runner, and stops without that one", () =>
+  Effect.gen(function*() {
+    const first = yield* Layer.build(runner("a", 1))
+    assert.isDefined(Context.getOrUndefined(first, MessageStorage.MessageStorage))
+    const scope = yield* Scope.fork(yield* Effect.scope)
+    const second = yield* Layer.buildWithScope(Layer.provide(runner("b", 2), Layer.succeedContext(first)), scope)
+    const areShutDown = Effect.forEach([first, second], (runner) => Context.get(runner, Sharding.Sharding).isShutdown)
+    assert.deepStrictEqual(yield* areShutDown, [false, false])
+    yield* Scope.close(scope, Exit.void)
+    assert.deepStrictEqual(yield* areShutDown, [false, true])
+  }))
 
 it.effect("a runner without a lease store fails the start", () =>
   Effect.gen(function*() {

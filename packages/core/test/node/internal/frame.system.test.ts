@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
+import * as Equal from "effect/Equal"
 import * as Schema from "effect/Schema"
 import { varySeed } from "../../../../testkit/src/internal/seedPrefix.ts"
 import * as Address from "../../../src/Address.ts"
@@ -239,13 +240,17 @@ describe("hostile frames", () => {
 
   it("every decoded message can be encoded again, so that nodes can relay it", () => {
     const bytes = Frame.encodeMessage(alive)
+    let changedMessages = 0
     for (let i = 0; i < 2000; i++) {
       const mutated = bytes.slice()
       mutated[random.int(mutated.length)] = random.int(256)
       for (const message of Frame.decode(Frame.assemble(cluster, [mutated])).messages) {
-        Frame.encodeMessage(message)
+        assert.deepStrictEqual(Frame.decode(frameOf(message)).messages, [message])
+        if (!Equal.equals(message, alive)) changedMessages++
       }
     }
+    // check the test itself: some mutations must have given another valid message
+    assert.isAbove(changedMessages, 50)
   })
 
   const huge: ReadonlyArray<readonly [string, Uint8Array]> = [
