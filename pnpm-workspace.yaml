@@ -41,6 +41,3 @@ allowBuilds:
 
 # Run on whatever version of pnpm was called, and keep its own packages out of the lock file.
 pmOnFail: ignore
-
-minimumReleaseAgeExclude:
-  - fastify@5.12.13
