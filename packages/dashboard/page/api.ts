@@ -12,10 +12,17 @@ export class RequestError extends Schema.TaggedError<RequestError>()("RequestErr
 const unreachable = () =>
   new RequestError({ reason: "Unreachable", message: "The server of this page does not answer." })
 
+/**
+ * Leaves out a token that no server can have, so that the server answers as for any wrong token. A header may be unable
+ * to carry such a token, and the request would then fail as if the server were down.
+ */
+const authorizationOf = (token: string): Record<string, string> =>
+  /^[!-~]{1,512}$/.test(token.trim()) ? { authorization: `Bearer ${token.trim()}` } : {}
+
 const request = Effect.fnUntraced(function*(method: "GET" | "POST", path: string, token: string) {
   // the origin is explicit, because a path that starts with `//` would name another host
   const url = `${location.origin}${location.pathname.replace(/\/?$/, "/")}api/${path}`
-  const headers = { [intentHeader]: "1", ...token !== "" && { authorization: `Bearer ${token}` } }
+  const headers = { [intentHeader]: "1", ...authorizationOf(token) }
   const { ok, status, text } = yield* Effect.tryPromise({
     try: async (signal) => {
       const response = await fetch(url, { method, headers, signal })

@@ -182,6 +182,9 @@ export const podName = (index: number) =>
 /** Markup, a reversal of the direction of text, and a length that fits no column. */
 export const hostileText = `<img src=x onerror=alert(1)></script>\u202egnp.exe${"W".repeat(300)}`
 
+/** A value of the metadata that is too long for the list of members. */
+export const imageName = `registry.example.com/shop/backend@sha256:${"5f1c9a07".repeat(8)}`
+
 export const overviews = {
   healthy: cluster({ size: 3 }),
   medium: cluster({ size: 14 }),
@@ -195,6 +198,18 @@ export const overviews = {
         ? { "@presence": "AQ==" }
         : { "pool:images": index !== 1, "app/Owner": "team shop", "app/Build": { version: 2 }, "@presence": "AQ==" }
     })
+  }),
+  /** The second node has more metadata than the list of members shows. */
+  manyPools: cluster({
+    size: 9,
+    fields: (index) =>
+      index !== 1 ? {} : {
+        metadata: {
+          ...Object.fromEntries(range(12).map((pool) => [`pool:queue-${pool + 1}`, true])),
+          "app/Image": imageName,
+          "@presence": "AQ=="
+        }
+      }
   }),
   problems: cluster({
     size: 5,

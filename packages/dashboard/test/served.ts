@@ -123,6 +123,10 @@ export const states: Record<string, State> = {
     source: () => ticking(overviews.problems),
     reach: (page) => page.getByRole("button", { name: "shop-3" }).first().click()
   },
+  metadata: {
+    source: () => ticking(overviews.manyPools),
+    reach: (page) => page.getByRole("button", { name: "shop-2" }).first().click()
+  },
   split: { source: () => ticking(overviews.split), reach: charts },
   stale: { source: () => ticking(overviews.healthy, 3), reach: text("This data is") },
   staleDetails: {

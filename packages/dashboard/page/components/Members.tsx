@@ -1,5 +1,5 @@
 import { useState } from "react"
-import { showMetadata } from "../../src/internal/metadataText.ts"
+import { sectionsOf, showMetadata } from "../../src/internal/metadataText.ts"
 import * as Format from "../format.ts"
 import type { Node, Seen } from "../model/nodes.ts"
 import { Card, type Column, Empty, Icon, Name, State, Table, type Tone } from "./basics.tsx"
@@ -65,10 +65,22 @@ const urgencyOf = (node: Node): number => {
 const current = ({ report, view }: Node) => view && report?.document
 
 /** Ignores an old document, because it would still list a dead worker in its pools. */
-const metadataOf = (node: Node): ReadonlyArray<string> => showMetadata(current(node)?.metadata)
+const metadataOf = (node: Node) => current(node)?.metadata
+
+/** Returns the text in which the filter searches. It also has the metadata that the table leaves out. */
+const searchTextOf = (node: Node): string => {
+  const sections = sectionsOf(metadataOf(node)).map(([section, value]) => `${section}=${value}`)
+  return [node.name, node.address, node.zone, ...sections].join(" ").toLowerCase()
+}
+
+/** A node that does not answer has no known uptime. */
+export const uptimeOf = (node: Node): string | undefined => {
+  const document = current(node)
+  return document && Format.age(document.writtenAt - document.startedAt)
+}
 
 const listMetadata = (node: Node) => {
-  const sections = metadataOf(node)
+  const sections = showMetadata(metadataOf(node))
   return sections.length > 0 && (
     <ul className="metadata" aria-label={`Metadata of ${node.name}`}>
       {sections.map((section, index) => <li key={index}>{section}</li>)}
@@ -86,8 +98,7 @@ export const Members = ({ at, nodes, onSelect }: {
   const [filter, setFilter] = useState("")
   const isLarge = nodes.length > maxPlain
   const hasZones = nodes.some(({ zone }) => zone !== undefined)
-  const matches = (node: Node) =>
-    [node.name, node.address, node.zone, ...metadataOf(node)].join(" ").toLowerCase().includes(filter.toLowerCase())
+  const matches = (node: Node) => searchTextOf(node).includes(filter.toLowerCase())
   const rows = isLarge ? nodes.filter(matches).sort((a, b) => urgencyOf(b) - urgencyOf(a)) : nodes
   const columns: ReadonlyArray<Column<Node>> = [
     {
@@ -114,14 +125,7 @@ export const Members = ({ at, nodes, onSelect }: {
         )
     },
     ...hasZones ? [zoneColumn] : [],
-    {
-      title: "Uptime",
-      className: "number minor",
-      cell: (node) => {
-        const document = current(node)
-        return document && Format.age(document.writtenAt - document.startedAt)
-      }
-    },
+    { title: "Uptime", className: "number minor", cell: uptimeOf },
     { title: "Connections", className: "number minor", cell: (node) => current(node)?.connections.length },
     {
       title: "Recent stall",
