@@ -49,6 +49,13 @@ it.live("a message that only a restarted node has is not called lost", () =>
     assert.match(text, /^Each node that ran at the publication was killed\./)
   }))
 
+it.live("each kill after the end of the spread adds a point to the curve", () =>
+  Effect.gen(function*() {
+    const { frame, text } = yield* playTo(210, "0.publish.0_100.kill.1_200.kill.2", "nodes=6&method=mail")
+    assert.deepStrictEqual(frame.spread?.curve, [1, 6, 5, 4])
+    assert.strictEqual(text, "All running nodes have the message after 1 round.")
+  }))
+
 /** Checks one frame against the picture, and against the frame before it. */
 const check = (frame: Session.Frame, before: Session.Frame, settings: Settings): void => {
   const { cut, nodes, spread } = frame
@@ -71,11 +78,12 @@ const check = (frame: Session.Frame, before: Session.Frame, settings: Settings):
     assert.strictEqual(spread.cutOff, missed)
   }
 
+  if (spread !== undefined) assert.strictEqual(spread.curve.at(-1), informed, "the chart differs from the marks")
+
   if (spread === undefined || before.spread?.number !== spread.number) return
   const hasNewHolder = nodes.some((state, node) => state === "Informed" && before.nodes[node] !== "Informed")
   const hadEnded = before.spread.state !== "Spreading" && before.spread.state !== "Repairing"
   if (hadEnded) assert.isFalse(hasNewHolder, "a message that had ended has reached a node")
-  if (hasNewHolder && frame.done === before.done) assert.strictEqual(spread.curve.at(-1), informed)
   if (hasNewHolder) assert.isAtLeast(spread.lastArrival, spread.curve.length - 1)
   else assert.strictEqual(spread.lastArrival, before.spread.lastArrival)
   const past = before.spread.curve.slice(0, hadEnded ? undefined : -1).slice(0, spread.curve.length)

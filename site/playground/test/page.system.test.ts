@@ -96,7 +96,29 @@ describe.runIf(hasBrowser)("the playground", () => {
         await page.getByText("has missed 2 nodes. A restarted node does not count for an earlier message.").waitFor()
         await button(page, "Repair with anti-entropy").click()
         await page.getByText(/has repaired the residue.*A restarted node does not count/).waitFor()
-        assert.strictEqual(await figure(page, "Reached"), "7 of 8")
+        assert.strictEqual(await figure(page, "Reached"), "7 of 7")
+        assert.notInclude(await page.locator(".outcome").innerText(), "no residue")
+      }))
+
+    it.effect("shows one count in the marks, the figure and the chart after two kills", () =>
+      visit("nodes=8&method=mail&steps=0.publish.0", async (page) => {
+        await page.getByText("All running nodes have the message").waitFor()
+        for (const node of [1, 2]) await button(page, `Kill node ${node} (has the message)`).click()
+        await button(page, "Restart node 2 (killed)").waitFor()
+        assert.strictEqual(await page.getByRole("button", { name: "has the message" }).count(), 6)
+        assert.strictEqual(await figure(page, "Reached"), "6 of 6")
+        await page.locator(".u-series", { hasText: "this run" }).getByText("6", { exact: true }).waitFor()
+      }))
+
+    it.effect("says how to get a residue if a run has none, and that advice works", () =>
+      visit("nodes=5&method=anti-entropy&mode=pushPull&steps=0.publish.0", async (page) => {
+        await button(page, "4×").click()
+        await page.getByText("All running nodes have the message").waitFor()
+        assert.include(await page.locator(".outcome").innerText(), "Rumor mongering with Push, k = 1 and 50 nodes")
+        for (const name of ["Rumor mongering", "Push"]) await button(page, name).click()
+        await page.getByLabel("Counter k").selectOption("1")
+        await page.getByLabel("Nodes", { exact: true }).selectOption("50")
+        await page.getByText("The missed nodes are the residue.").waitFor()
       }))
 
     it.effect("does not blame a cut that the rumor has crossed", () =>

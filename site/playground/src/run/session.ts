@@ -153,7 +153,7 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
       yield* sim.on(name, News.use((news) => news.publish(published)))
     } else if (kind === "kill" && isRunning) {
       yield* sim.crash(name)
-      watcher?.forget(node)
+      watcher?.forget(node, sim.now())
       if (showsCrash) {
         crashWatcher = new CrashWatcher({ node, at: sim.now(), indexes })
         witnesses = sim.running().map((name) => names.indexOf(name))

@@ -17,7 +17,10 @@ export interface Spread {
   readonly origin: number
   /** Number of nodes that were running when the message was published. */
   readonly nodes: number
-  /** Number of running nodes with the message after each round, from round 0 on. Only the current round can change. */
+  /**
+   * Number of running nodes with the message after each round, from round 0 on. Only the current round can change, so
+   * after the end of the spread, each kill of such a node adds a point.
+   */
   readonly curve: ReadonlyArray<number>
   /** A `Stopped` message can be repaired. A `Lost` one is at no running node, apart from restarted ones. */
   readonly state: "Spreading" | "Repairing" | "Complete" | "Stopped" | "Lost"
@@ -131,10 +134,15 @@ export class SpreadWatcher {
   }
 
   /** A killed node loses its messages. */
-  forget(node: number): void {
-    this.#informed.delete(node)
+  forget(node: number, now: number): void {
+    const { curve } = this.spread
+    const wasUnderWay = this.#isUnderWay
+    const wasInformed = this.#informed.delete(node)
     this.#lacking.delete(node)
     this.#carriers.delete(node)
+    if (!wasInformed) return
+    if (wasUnderWay) this.#record(now)
+    else this.#curve = [...curve, this.#informed.size]
   }
 
   stateOf(node: number): RunningState {
@@ -180,15 +188,21 @@ export class SpreadWatcher {
 
   /** Updates the current round of the curve, at the end of a tick. */
   sample(now: number): void {
-    const round = this.#roundAt(now - 1)
     const hasNewArrival = this.#hasNewArrival
     this.#hasNewArrival = false
-    if (!hasNewArrival && (!this.#isUnderWay || round < 1)) return
+    if (!hasNewArrival && (!this.#isUnderWay || this.#roundAt(now - 1) < 1)) return
+    this.#record(now)
+    if (hasNewArrival) this.#lastArrival = this.#curve.length - 1
+  }
+
+  /** Writes the number of informed nodes into the round of the tick that has just ended. */
+  #record(now: number): void {
     // Direct mail does not wait for a round, so its copies count for round 1. Likewise, a repair begins a new round.
-    const index = Math.min(Math.max(round, (this.#repairedFrom ?? 0) + 1), maxRounds)
+    const round = Math.max(this.#roundAt(now - 1), (this.#repairedFrom ?? 0) + 1)
+    // the points of kills can have taken the curve beyond that round
+    const index = Math.max(Math.min(round, maxRounds), this.#curve.length - 1)
     while (this.#curve.length < index) this.#curve.push(this.#curve.at(-1)!)
     this.#curve[index] = this.#informed.size
-    if (hasNewArrival) this.#lastArrival = index
   }
 
   get spread(): Spread {
