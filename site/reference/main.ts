@@ -31,7 +31,8 @@ const unlisted = [
   "sortedMap.ts:SortedMap",
   "codec.ts:Unreadable",
   "synchronous.ts:Finished",
-  "deployment.ts:Deployment"
+  "deployment.ts:Deployment",
+  "ownServices.ts:AsOwner"
 ]
 
 const app = await Application.bootstrapWithPlugins({
