@@ -65,6 +65,17 @@ describe("the files of the site", () => {
     assert.include(links.map(print), `details/topics.html: http://site${base}reference/Topic#api-options`)
   })
 
+  it("link from the reference of each module to its guide", () => {
+    const guidesOf = (name: string) => {
+      const line = /<p>Guides?: .*?<\/p>/.exec(read(`reference/${name}.html`))?.[0] ?? ""
+      return Array.from(line.matchAll(/href="\.\/\.\.\/([^"]+)"/g), ([, address]) => address)
+    }
+    assert.deepStrictEqual(modules.filter(({ name }) => guidesOf(name).length === 0), [])
+    assert.deepStrictEqual(guidesOf("Presence"), ["presence"])
+    assert.deepStrictEqual(guidesOf("Readiness"), ["starts-and-deploys#readiness"])
+    if (hasAddOns) assert.include(guidesOf("Lease"), "add-ons/lease/leases")
+  })
+
   it("embed the playground in the explanation of epidemics", () => {
     assert.include(read("concepts.html"), `<iframe src="${base}play/index.html"`)
   })
@@ -188,6 +199,44 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
         assert.strictEqual(first, base + section, query)
       }
     }))
+
+  const featuresByGuide: Record<string, ReadonlyArray<string>> = {
+    membership: ["membership", "members", "metadata"],
+    topics: ["topic", "topics", "publish", "subscribe", "broadcast"],
+    replication: ["replication", "map", "maps", "replicated map", "crdt", "crdts", "counter", "counters", "flags"],
+    presence: ["presence", "update presence", "online"],
+    rpc: ["rpc", "call", "calls", "pool", "pools"],
+    testing: ["test", "testing", "simulation", "simulator", "testkit"],
+    "fault-search": ["fault search", "invariant"],
+    deploying: ["discovery"],
+    "starts-and-deploys": ["readiness", "graceful shutdown"],
+    security: ["security", "cluster key", "tls"],
+    operations: ["health checks", "backup"],
+    status: ["status", "dashboard", "cli", "doctor"],
+    "changing-schemas": ["schema"],
+    "write-a-protocol": ["protocol", "transport"],
+    ...(hasAddOns && {
+      "add-ons/lease/leases": ["lease", "leases", "lock", "locks", "cron", "cron job"],
+      "add-ons/cluster/actors": ["actor", "actors", "durable entity"],
+      "add-ons/cluster/cluster": ["effect cluster"],
+      "add-ons/services/rate-limits": ["rate limit", "rate limits"],
+      "add-ons/services/caches": ["caches", "live queries"],
+      "add-ons/promises/existing-applications": ["socket.io"]
+    })
+  }
+
+  it("finds the guide first for the plain name of each feature", () =>
+    visit("", async (page) => {
+      await page.getByRole("button", { name: "Search" }).click()
+      const missed: Array<string> = []
+      for (const [guide, names] of Object.entries(featuresByGuide)) {
+        for (const name of names) {
+          const [first] = await search(page, name)
+          if (!first?.startsWith(`${base}${guide}#`)) missed.push(`"${name}" finds ${first}`)
+        }
+      }
+      assert.deepStrictEqual(missed, [])
+    }), 180_000)
 
   // this test also notices if the heading of such a section changes
   it("finds each section that has keywords", () =>

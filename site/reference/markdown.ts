@@ -1,6 +1,7 @@
 /** Configures `typedoc-plugin-markdown`, and leaves out the sections that only repeat a signature. */
 import { type Application, PageEvent, type Reflection, ReflectionKind } from "typedoc"
 import { load, type MarkdownPageEvent, MarkdownTheme, type PluginOptions } from "typedoc-plugin-markdown"
+import { guideLineOf } from "./guides.ts"
 import { modules } from "./modules.ts"
 
 export const markdownOptions = {
@@ -60,6 +61,7 @@ export const useMarkdown = ({ renderer }: Application): void => {
   renderer.on(PageEvent.END, (page) => {
     const module = modules.find(({ name }) => name === page.model.name)
     if (module === undefined) return
-    page.contents = raiseMembers(page.contents!).replace("\n", `\n\n\`\`\`ts\n${module.statement}\n\`\`\`\n`)
+    const opening = `${guideLineOf(module)}\n\n\`\`\`ts\n${module.statement}\n\`\`\``
+    page.contents = raiseMembers(page.contents!).replace("\n", `\n\n${opening}\n`)
   })
 }
