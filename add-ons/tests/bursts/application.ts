@@ -34,6 +34,9 @@ export const Stored = Entity.make("Stored", [
 /** An entity whose id begins with this prefix blocks while it builds its handlers. */
 export const slowPrefix = "slow-"
 
+/** The build of this entity takes a while, so that its first calls all start at once. */
+export const lateId = "late"
+
 export const listeners = 40
 
 export const layerNode = (localDirectory: string) => LeaseNode.layer({ localDirectory, socket: false })

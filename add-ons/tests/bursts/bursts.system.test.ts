@@ -9,7 +9,7 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, layer } from "@effect/vitest"
 import { Array, Clock, Context, Effect, FileSystem, Layer, Logger, Schedule } from "effect"
 import * as Processes from "../../../tests/support/processes.ts"
-import { Chat, Jobs, layerNode, listeners, Plain, shardingConfig, slowPrefix, Stored } from "./application.ts"
+import { Chat, Jobs, lateId, layerNode, listeners, Plain, shardingConfig, slowPrefix, Stored } from "./application.ts"
 
 const count = listeners
 const job = { millis: 25 }
@@ -49,10 +49,10 @@ const bursts = Object.entries<(worker: Worker["Service"]) => Effect.Effect<unkno
   "calls to entities": ({ plain }) => each((id) => plain(id).Run(job)),
   "calls to durable entities": ({ stored }) => each((id) => stored(id).Run(job)),
   "local calls to an entity": ({ server }) => server.CallLocally({ ...job, count }),
-  "calls that wait for an entity": ({ plain }) => each(() => plain("0").Run(job)),
+  "calls that wait for an entity": ({ plain }) => each(() => plain(lateId).Run(job)),
   "builds of entities": ({ plain }) => each((id) => plain(slowPrefix + id).Run({ millis: 0 })),
   "builds of durable entities": ({ stored }) => each((id) => stored(slowPrefix + id).Run({ millis: 0 })),
-  "calls that wait for a load": ({ stored }) => each(() => stored("new").RunAtOnce(job)),
+  "calls that wait for a load": ({ stored }) => each(() => stored(lateId).RunAtOnce(job)),
   timers: ({ stored }) =>
     Effect.flatMap(Clock.currentTimeMillis, (now) => each((id) => stored(id).SetTimer({ ...job, at: now + 1000 }))),
   tasks: ({ stored }) => stored("0").AddTasks({ ...job, count })

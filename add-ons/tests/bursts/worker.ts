@@ -5,7 +5,7 @@ import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Clock, Effect, Layer, Schedule, Schema } from "effect"
 import { Entity } from "effect/cluster"
-import { Chat, Jobs, layerNode, listeners, Plain, shardingConfig, slowPrefix, Stored } from "./application.ts"
+import { Chat, Jobs, lateId, layerNode, listeners, Plain, shardingConfig, slowPrefix, Stored } from "./application.ts"
 
 const cell = new Int32Array(new SharedArrayBuffer(4))
 const burst = { handled: 0, inThisTurn: 0, mostInOneTurn: 0 }
@@ -25,9 +25,10 @@ const block = ({ millis }: { readonly millis: number }): void => {
 
 const work = (job: { readonly millis: number }): Effect.Effect<void> => Effect.sync(() => block(job))
 
-const build = Entity.CurrentAddress.useSync(({ entityId }) =>
-  block({ millis: entityId.startsWith(slowPrefix) ? 25 : 0 })
-)
+const build = Entity.CurrentAddress.use(({ entityId }) => {
+  if (entityId === lateId) return Effect.sleep("500 millis")
+  return work({ millis: entityId.startsWith(slowPrefix) ? 25 : 0 })
+})
 
 const JobsLive = Jobs.toLayer({
   Run: work,
@@ -65,13 +66,16 @@ const StoredLive = DurableEntity.make(Stored, { state: Schema.Int, initial: 0, t
   { onTask: ({ payload }) => work(payload) }
 )
 
-const PlainLive = Plain.toLayer(Effect.as(
-  build,
-  Plain.of({
-    Run: ({ payload }) => work(payload),
-    RunAtOnce: ({ payload }) => Effect.succeed(block(payload))
-  })
-))
+const PlainLive = Plain.toLayer(
+  Effect.as(
+    build,
+    Plain.of({
+      Run: ({ payload }) => work(payload),
+      RunAtOnce: ({ payload }) => Effect.succeed(block(payload))
+    })
+  ),
+  { concurrency: "unbounded" }
+)
 
 const Node = layerNode(process.argv[2]!)
 
