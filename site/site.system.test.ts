@@ -219,7 +219,7 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
       "add-ons/lease/leases": ["lease", "leases", "lock", "locks", "cron", "cron job"],
       "add-ons/cluster/actors": ["actor", "actors", "durable entity"],
       "add-ons/cluster/cluster": ["effect cluster"],
-      "add-ons/services/rate-limits": ["rate limit", "rate limits"],
+      "add-ons/services/rate-limits": ["rate limit", "rate limits", "rate limiter"],
       "add-ons/services/caches": ["caches", "live queries"],
       "add-ons/promises/existing-applications": ["socket.io"]
     })
