@@ -198,6 +198,7 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
         const [first] = await search(page, query)
         assert.strictEqual(first, base + section, query)
       }
+      assert.include(await search(page, "GOSSIP_HTTP_PORT"), `${base}details/configuration#health-checks-and-status`)
     }))
 
   const featuresByGuide: Record<string, ReadonlyArray<string>> = {
@@ -218,10 +219,10 @@ describe.runIf(hasBrowser)("the site in a browser", () => {
     ...(hasAddOns && {
       "add-ons/lease/leases": ["lease", "leases", "lock", "locks", "cron", "cron job"],
       "add-ons/cluster/actors": ["actor", "actors", "durable entity"],
-      "add-ons/cluster/cluster": ["effect cluster"],
+      "add-ons/cluster/cluster": ["effect cluster", "sharding", "workflow", "workflows"],
       "add-ons/services/rate-limits": ["rate limit", "rate limits", "rate limiter"],
       "add-ons/services/caches": ["caches", "live queries"],
-      "add-ons/promises/existing-applications": ["socket.io"]
+      "add-ons/promises/existing-applications": ["promises", "socket.io"]
     })
   }
 
