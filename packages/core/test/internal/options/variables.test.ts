@@ -30,6 +30,7 @@ describe("the error for a list", () => {
     ["after five host names", [...hosts, "shop-5.shop-gossip"].join(","), "shop-5.shop-gossip"],
     ["that is the start of a valid one", [...hosts, "shop-0.shop-gossip"].join(" "), "shop-0.shop-gossip"],
     ["in a short list", "a:1,b,c:3", "b"],
+    ["between addresses of IPv6", "[::1]:7946,[::2]", "[::2]"],
     ["in JSON", JSON.stringify([...hosts, "shop-5"]), "shop-5"],
     ["after a comment", "a:1 # the first, and oldest\nb", "b"]
   ])(
