@@ -6,7 +6,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
 import { assert, describe } from "@effect/vitest"
-import { Cache, Context, type Duration, Effect, Fiber, Latch, Layer, Redacted, Schedule, Schema, Stream } from "effect"
+import { Cache, Context, Duration, Effect, Fiber, Latch, Layer, Redacted, Schedule, Schema, Stream } from "effect"
 import { Persistable, type PersistedCache, Persistence } from "effect/persistence"
 import { Reactivity } from "effect/reactivity"
 import { SqlClient } from "effect/sql/SqlClient"
@@ -238,16 +238,63 @@ describe("with simulated nodes", () => {
     })
   )
 
-  const SlowRemoval = Layer.effect(
-    Persistence.Persistence,
-    Persistence.Persistence.useSync((persistence) => ({
-      make: (options) =>
-        Effect.map(persistence.make(options), (store): Persistence.PersistenceStore => ({
-          ...store,
-          remove: (key) => Effect.delay(store.remove(key), "1 second")
-        }))
-    }))
-  ).pipe(Layer.provide(Persistence.layerMemory))
+  atOneNode(
+    "a commit does not share a value that has expired",
+    app(Persistence.layerMemory, { inMemoryTTL: "10 seconds", timeToLive: "10 seconds" }),
+    Effect.gen(function*() {
+      yield* committed(Effect.all([get, setPrice(12), Effect.delay(get, "11 seconds")]))
+      assert.deepStrictEqual([yield* get, yield* lookups], [12, 2])
+      yield* invalidate
+      yield* committed(Effect.all([get, setPrice(15), Effect.sleep("11 seconds")]))
+      assert.strictEqual(yield* get, 15)
+    })
+  )
+
+  const slowStore = (delays: { readonly set: Duration.Input; readonly remove: Duration.Input }) =>
+    Layer.effect(
+      Persistence.Persistence,
+      Persistence.Persistence.useSync((persistence) => ({
+        make: (options) =>
+          Effect.map(persistence.make(options), (store): Persistence.PersistenceStore => ({
+            ...store,
+            set: (key, value) => Effect.delay(store.set(key, value), delays.set),
+            remove: (key) => Effect.delay(store.remove(key), delays.remove)
+          }))
+      }))
+    ).pipe(Layer.provide(Persistence.layerMemory))
+
+  const SlowRemoval = slowStore({ set: 0, remove: "1 second" })
+
+  atOneNode(
+    "a commit does not wait for the store",
+    app(slowStore({ set: "1 hour", remove: "1 hour" }), { store: "shared" }),
+    Effect.gen(function*() {
+      const [duration] = yield* Effect.timed(committed(Effect.andThen(Effect.timeoutOption(invalidate, 100), get)))
+      const [ofRead] = yield* Effect.timed(committed(get))
+      assert.deepStrictEqual([duration, ofRead].map(Duration.toMillis), [110, 10])
+    })
+  )
+
+  atOneNode(
+    "a caller reads its change while the store still removes the old value",
+    app(SlowRemoval, { store: "shared" }),
+    Effect.gen(function*() {
+      // This lookup needs no connection, so another caller can store the old price during the transaction.
+      const prices = yield* makeCache(() => Shop.useSync(({ price }) => price), { store: "shared" })
+      const other = yield* Effect.forkChild(Effect.delay(prices.get(tea), "2 seconds"))
+      yield* committed(Effect.all([prices.invalidate(tea), Fiber.join(other), setPrice(12)]))
+      assert.deepStrictEqual([yield* Fiber.join(other), yield* prices.get(tea)], [10, 12])
+    }).pipe(Effect.scoped)
+  )
+
+  atOneNode(
+    "the write after a commit does not bring back a value that is invalidated meanwhile",
+    app(slowStore({ set: "2 seconds", remove: "1 second" }), { store: "shared" }),
+    Effect.gen(function*() {
+      yield* Effect.andThen(committed(get), change(12))
+      assert.strictEqual(yield* Effect.delay(get, 1500), 12)
+    })
+  )
 
   for (const writer of ["n0", "n1"]) {
     it.simulation(`a commit does not share a stored value that it has read while ${writer} removed it`, {

@@ -2,21 +2,23 @@
  * The reads of a cache in SQL transactions.
  *
  * A lookup in a transaction can see changes that are later rolled back. So its result first goes into a private cache
- * of that transaction. After the commit, it goes into the memory and the store that all callers share, unless its key
- * has been invalidated since the lookup began.
+ * of that transaction. After the commit, it goes into the memory and the store that all callers share, unless it has
+ * expired, or its key has been invalidated since the lookup began.
  *
  * Effect reports no rollback, so nothing here needs a cleanup: a private cache is collected with its transaction.
  */
 import * as Cache from "effect/Cache"
+import { Clock } from "effect/Clock"
 import type * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import type * as Exit from "effect/Exit"
+import * as Exit from "effect/Exit"
 import type * as Persistable from "effect/persistence/Persistable"
 import * as PrimaryKey from "effect/PrimaryKey"
+import type * as Scope from "effect/Scope"
 import type { SqlClient } from "effect/sql/SqlClient"
 import { type CacheStore, isAnswer, type Selection } from "./cacheStore.ts"
-import { afterEachCommit, findTransactions, type Transaction } from "./transactions.ts"
+import { afterEachCommit, findTransactions, startAfterCommit, type Transaction } from "./transactions.ts"
 
 /** Maximum number of keys whose invalidations are watched. Beyond it, the lookups of the oldest key count as stale. */
 const maxKeys = 10_000
@@ -26,9 +28,10 @@ interface Loaded<A, E> {
   readonly isStored: boolean
 }
 
-export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, services, sql, store, storedTTL }: {
+export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, scope, services, sql, store, storedTTL }: {
   readonly inMemory: Cache.Cache<K, A, E, R>
   readonly store: CacheStore
+  readonly scope: Scope.Scope
   /** The services of the cache. As in Effect's cache, those of the caller come first. */
   readonly services: Context.Context<never>
   readonly sql: SqlClient | undefined
@@ -54,7 +57,7 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
     yield* Effect.exit(Cache.get(inMemory, key))
     committed.delete(key)
     // Writing a stored value again would renew its time to live.
-    if (!isStored) yield* store.write(key, result, isFresh)
+    if (!isStored) yield* startAfterCommit(store.writeBehind(key, result, isFresh), scope)
   })
 
   const load = Effect.fnUntraced(function*(key: K, transactions: ReadonlyArray<Transaction>, isFresh: () => boolean) {
@@ -63,10 +66,14 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, ser
       result: stored ?? (yield* Effect.exit(Effect.suspend(() => lookup(key)))),
       isStored: stored !== undefined
     }
+    const clock = yield* Clock
+    const loadedAt = clock.currentTimeMillisUnsafe()
     let commits = 0
     const shareAfterLastCommit = Effect.suspend(() => {
       commits++
-      return commits === transactions.length ? share(key, loaded, isFresh) : Effect.void
+      if (commits < transactions.length) return Effect.void
+      const hasExpired = clock.currentTimeMillisUnsafe() - loadedAt >= timeToLive(Exit.succeed(loaded), key)
+      return hasExpired ? Effect.void : share(key, loaded, isFresh)
     })
     yield* afterEachCommit(transactions, shareAfterLastCommit)
     return loaded
