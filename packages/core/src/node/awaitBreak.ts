@@ -4,5 +4,5 @@ import * as Effect from "effect/Effect"
 import { LocalNode } from "./LocalNode.ts"
 
 export const awaitBreak: Effect.Effect<void> = Effect.withFiber(({ context }) =>
-  Context.getOrUndefined(context, LocalNode)?.breaks.wait ?? Effect.void
+  Context.getOrUndefined(context, LocalNode)?.breaks.waitInPlace ?? Effect.void
 )

@@ -195,7 +195,7 @@ export const make = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
         // The protocol counts each call until its answer. With `discard`, the handler runs on after that answer.
         watch(fiber, tag, discard === true, discard === true && isAwaited(tag) ? running.add() : constVoid)
         // The protocol has asked for a break too, but many calls can have waited for a slot or for their decoder since.
-        return breaks.check() ? Effect.andThen(breaks.wait, handler) : handler
+        return breaks.check() ? Effect.andThen(breaks.waitInPlace, handler) : handler
       })
       return backlog?.withSlot(headers, watched) ?? watched
     }
