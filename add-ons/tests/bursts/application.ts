@@ -12,6 +12,10 @@ export class Jobs extends RpcGroup.make(
   Rpc.make("Run", { payload }),
   /** Calls one entity of this process so many times at once. */
   Rpc.make("CallLocally", { payload: { ...payload, count: Schema.Int } }),
+  /** Takes so many locks at once. */
+  Rpc.make("TakeLocks", { payload: { ...payload, count: Schema.Int } }),
+  /** Schedules so many jobs for the same time, until the worker ends. */
+  Rpc.make("ScheduleJobs", { payload: { ...payload, count: Schema.Int } }),
   /** Waits until so many handlers have run, and returns the most that have run in one turn of the event loop. */
   Rpc.make("AwaitBurst", { payload: { count: Schema.Int }, success: Schema.Int })
 ) {}

@@ -55,7 +55,9 @@ const bursts = Object.entries<(worker: Worker["Service"]) => Effect.Effect<unkno
   "calls that wait for a load": ({ stored }) => each(() => stored(lateId).RunAtOnce(job)),
   timers: ({ stored }) =>
     Effect.flatMap(Clock.currentTimeMillis, (now) => each((id) => stored(id).SetTimer({ ...job, at: now + 1000 }))),
-  tasks: ({ stored }) => stored("0").AddTasks({ ...job, count })
+  tasks: ({ stored }) => stored("0").AddTasks({ ...job, count }),
+  locks: ({ server }) => server.TakeLocks({ ...job, count }),
+  "scheduled jobs": ({ server }) => server.ScheduleJobs({ ...job, count })
 })
 
 layer(Caller, { excludeTestServices: true, timeout: "2 minutes" })("a process", (it) => {

@@ -2,8 +2,9 @@
 import { DurableEntity, GossipCluster } from "@effect-gossip/cluster"
 import { Gossip } from "@effect-gossip/core"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import * as Lease from "@effect-gossip/lease/Lease"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Clock, Effect, Layer, Schedule, Schema } from "effect"
+import { Array, Clock, Effect, Layer, Schedule, Schema } from "effect"
 import { Entity } from "effect/cluster"
 import { Chat, Jobs, lateId, layerNode, listeners, Plain, shardingConfig, slowPrefix, Stored } from "./application.ts"
 
@@ -35,6 +36,16 @@ const JobsLive = Jobs.toLayer({
   CallLocally: Effect.fnUntraced(function*({ count, millis }) {
     const call = (yield* Plain.client)("0").RunAtOnce({ millis })
     yield* Effect.orDie(Effect.replicateEffect(call, count, { concurrency: "unbounded" }))
+  }),
+  TakeLocks: ({ count, millis }) => {
+    const locks = Array.makeBy(count, (index) => Lease.withLease(`lock-${index}`, work({ millis })))
+    return Effect.orDie(Effect.all(locks, { concurrency: "unbounded", discard: true }))
+  },
+  ScheduleJobs: Effect.fnUntraced(function*({ count, millis }) {
+    const at = new Date((yield* Clock.currentTimeMillis) + 3000)
+    const schedule = `${at.getUTCSeconds()} ${at.getUTCMinutes()} * * * *`
+    const jobs = Array.makeBy(count, (index) => Lease.cron(`job-${index}`, schedule, work({ millis })))
+    yield* Effect.forkDetach(Effect.all(jobs, { concurrency: "unbounded" }), { startImmediately: true })
   }),
   AwaitBurst: Effect.fnUntraced(function*({ count }) {
     yield* Effect.repeat(Effect.void, { until: () => burst.handled >= count, schedule: Schedule.spaced(20) })
@@ -84,6 +95,8 @@ const Entities = Layer.merge(PlainLive, StoredLive).pipe(
   Layer.provideMerge(Layer.provide(GossipCluster.layer({ storage: "leases", shardingConfig }), Node))
 )
 
-const App = Layer.provide(Layer.merge(Servers, Listeners), [JobsLive, Chat.layer]).pipe(Gossip.provideNode(Node))
+const App = Layer.provide(Layer.merge(Servers, Listeners), [Layer.provide(JobsLive, Lease.layer()), Chat.layer]).pipe(
+  Gossip.provideNode(Node)
+)
 
 NodeRuntime.runMain(Layer.launch(Layer.provideMerge(App, Entities)))
