@@ -265,35 +265,61 @@ describe("with simulated nodes", () => {
 
   const SlowRemoval = slowStore({ set: 0, remove: "1 second" })
 
+  const Hanging = app(slowStore({ set: "1 hour", remove: "1 hour" }), { store: "shared" })
+
+  const millisOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+    Effect.map(Effect.timed(effect), ([duration]) => Duration.toMillis(duration))
+
   atOneNode(
-    "a commit does not wait for the store",
-    app(slowStore({ set: "1 hour", remove: "1 hour" }), { store: "shared" }),
+    "a timeout ends the wait of a commit for the store, and the other callbacks still run",
+    Hanging,
     Effect.gen(function*() {
-      const [duration] = yield* Effect.timed(committed(Effect.andThen(Effect.timeoutOption(invalidate, 100), get)))
-      const [ofRead] = yield* Effect.timed(committed(get))
-      assert.deepStrictEqual([duration, ofRead].map(Duration.toMillis), [110, 10])
+      const request = committed(
+        Effect.andThen(get, SqlClient.use((sql) => sql.afterCommit(Effect.asVoid(setPrice(12)))))
+      )
+      assert.strictEqual(yield* millisOf(Effect.timeoutOption(request, 1000)), 1000)
+      assert.deepStrictEqual([yield* get, (yield* Shop).price], [10, 12])
     })
   )
 
   atOneNode(
-    "a caller reads its change while the store still removes the old value",
+    "a commit does not wait for a store on which its caller has given up",
+    Hanging,
+    Effect.gen(function*() {
+      assert.strictEqual(yield* millisOf(committed(Effect.timeoutOption(invalidate, 100))), 100)
+    })
+  )
+
+  atOneNode(
+    "a commit changes many stored values at a time, and ends when the store has them",
+    app(slowStore({ set: 100, remove: 100 }), { store: "shared", inMemoryTTL: 0 }),
+    Effect.gen(function*() {
+      const prices = yield* Prices
+      const keys = Array.from({ length: 160 }, (_, index) => new PriceOf({ product: `tea ${index}` }))
+      const getAll = Effect.forEach(keys, (key) => prices.get(key), { concurrency: "unbounded" })
+      const invalidateAll = Effect.forEach(keys, (key) => prices.invalidate(key), { concurrency: "unbounded" })
+      assert.isBelow(yield* millisOf(committed(getAll)), 2000)
+      yield* getAll
+      assert.strictEqual(yield* lookups, keys.length)
+      assert.isBelow(yield* millisOf(committed(invalidateAll)), 2000)
+    })
+  )
+
+  atOneNode(
+    "the store loses the old value even if a timeout has ended the wait of the commit",
     app(SlowRemoval, { store: "shared" }),
     Effect.gen(function*() {
       // This lookup needs no connection, so another caller can store the old price during the transaction.
-      const prices = yield* makeCache(() => Shop.useSync(({ price }) => price), { store: "shared" })
+      const prices = yield* GossipPersistedCache.make((_: PriceOf) => Shop.useSync(({ price }) => price), {
+        storeId: "other",
+        store: "shared",
+        timeToLive: () => "1 minute"
+      })
       const other = yield* Effect.forkChild(Effect.delay(prices.get(tea), "2 seconds"))
-      yield* committed(Effect.all([prices.invalidate(tea), Fiber.join(other), setPrice(12)]))
-      assert.deepStrictEqual([yield* Fiber.join(other), yield* prices.get(tea)], [10, 12])
+      const request = committed(Effect.all([prices.invalidate(tea), Fiber.join(other), setPrice(12)]))
+      yield* Effect.timeoutOption(request, 2500)
+      assert.deepStrictEqual([yield* Fiber.join(other), yield* Effect.delay(prices.get(tea), 600)], [10, 12])
     }).pipe(Effect.scoped)
-  )
-
-  atOneNode(
-    "the write after a commit does not bring back a value that is invalidated meanwhile",
-    app(slowStore({ set: "2 seconds", remove: "1 second" }), { store: "shared" }),
-    Effect.gen(function*() {
-      yield* Effect.andThen(committed(get), change(12))
-      assert.strictEqual(yield* Effect.delay(get, 1500), 12)
-    })
   )
 
   for (const writer of ["n0", "n1"]) {

@@ -15,10 +15,9 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Persistable from "effect/persistence/Persistable"
 import * as PrimaryKey from "effect/PrimaryKey"
-import type * as Scope from "effect/Scope"
 import type { SqlClient } from "effect/sql/SqlClient"
 import { type CacheStore, isAnswer, type Selection } from "./cacheStore.ts"
-import { afterEachCommit, findTransactions, startAfterCommit, type Transaction } from "./transactions.ts"
+import { afterEachCommit, findTransactions, type Transaction } from "./transactions.ts"
 
 /** Maximum number of keys whose invalidations are watched. Beyond it, the lookups of the oldest key count as stale. */
 const maxKeys = 10_000
@@ -28,10 +27,9 @@ interface Loaded<A, E> {
   readonly isStored: boolean
 }
 
-export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, scope, services, sql, store, storedTTL }: {
+export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, services, sql, store, storedTTL }: {
   readonly inMemory: Cache.Cache<K, A, E, R>
   readonly store: CacheStore
-  readonly scope: Scope.Scope
   /** The services of the cache. As in Effect's cache, those of the caller come first. */
   readonly services: Context.Context<never>
   readonly sql: SqlClient | undefined
@@ -50,14 +48,15 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, sco
     return version
   }
 
+  /** Moves a result into the memory, and returns whether the store needs it too. */
   const share = Effect.fnUntraced(function*(key: K, { isStored, result }: Loaded<A, E>, isFresh: () => boolean) {
-    if (!isFresh() || !isAnswer(result) || (yield* Cache.has(inMemory, key))) return
+    if (!isFresh() || !isAnswer(result) || (yield* Cache.has(inMemory, key))) return false
     // `Cache.set` takes no typed error. So let the cache look the key up, which then finds `committedResult`.
     committed.set(key, { result, isFresh })
     yield* Effect.exit(Cache.get(inMemory, key))
     committed.delete(key)
     // Writing a stored value again would renew its time to live.
-    if (!isStored) yield* startAfterCommit(store.writeBehind(key, result, isFresh), scope)
+    return !isStored
   })
 
   const load = Effect.fnUntraced(function*(key: K, transactions: ReadonlyArray<Transaction>, isFresh: () => boolean) {
@@ -67,15 +66,16 @@ export const make = <K extends Persistable.Any, A, E, R>({ inMemory, lookup, sco
       isStored: stored !== undefined
     }
     const clock = yield* Clock
-    const loadedAt = clock.currentTimeMillisUnsafe()
+    const expiresAt = clock.currentTimeMillisUnsafe() + timeToLive(Exit.succeed(loaded), key)
     let commits = 0
-    const shareAfterLastCommit = Effect.suspend(() => {
-      commits++
-      if (commits < transactions.length) return Effect.void
-      const hasExpired = clock.currentTimeMillisUnsafe() - loadedAt >= timeToLive(Exit.succeed(loaded), key)
-      return hasExpired ? Effect.void : share(key, loaded, isFresh)
+    yield* afterEachCommit(transactions, {
+      inMemory: Effect.suspend(() => {
+        commits++
+        const isDue = commits === transactions.length && clock.currentTimeMillisUnsafe() < expiresAt
+        return isDue ? share(key, loaded, isFresh) : Effect.succeed(false)
+      }),
+      inStore: Effect.suspend(() => store.write(key, loaded.result, isFresh))
     })
-    yield* afterEachCommit(transactions, shareAfterLastCommit)
     return loaded
   })
 
