@@ -1,4 +1,4 @@
-/** Bursts of calls to an entity of the same process. */
+/** Bursts that a process causes itself: calls to its entities, and locks. */
 import { GossipCluster } from "@effect-gossip/cluster"
 import { Gossip } from "@effect-gossip/core"
 import * as Lease from "@effect-gossip/lease/Lease"
@@ -26,11 +26,12 @@ const start = Effect.fnUntraced(function*(onRun: () => void, options?: { readonl
   )
   const scope = yield* Scope.fork(yield* Effect.scope)
   const services = yield* Layer.buildWithScope(App, scope)
-  const entity = (yield* Effect.provideContext(Plain.client, services))("a")
+  const entityOf = yield* Effect.provideContext(Plain.client, services)
+  const entity = entityOf("a")
   yield* entity.Run({ millis: 0 })
   // The reply arrives before the handler has freed the entity for the next call.
   yield* Effect.yieldNow
-  return { entity, lease: Context.get(services, Lease.Lease), stop: Scope.close(scope, Exit.void) }
+  return { entity, entityOf, lease: Context.get(services, Lease.Lease), stop: Scope.close(scope, Exit.void) }
 })
 
 const Platform = Layer.merge(NodeServices.layer, Logger.layer([]))
@@ -59,6 +60,32 @@ it.live.each(["Run", "RunAtOnce"] as const)(
     }).pipe(Effect.provide(Platform)),
   60_000
 )
+
+it.live("a loop of calls does not starve another caller", () =>
+  Effect.gen(function*() {
+    let runs = 0
+    const { entity, entityOf } = yield* start(() => runs++)
+    const others = Array.from({ length: 40 }, (_, index) => entityOf(`other-${index}`))
+    const callEach = (millis: number) => Effect.forEach(others, (other) => other.Run({ millis }))
+    yield* Effect.andThen(callEach(0), Effect.yieldNow)
+    yield* Effect.forkChild(callEach(50))
+    yield* Effect.repeat(Effect.yieldNow, { until: () => runs > 2 })
+    yield* entity.Run({ millis: 0 })
+    assert.isBelow(runs, 20)
+  }).pipe(Effect.provide(Platform)), 60_000)
+
+it.live("a lock that is lost during its break is taken again", () =>
+  Effect.gen(function*() {
+    const { lease } = yield* start(() => {})
+    const hadLock: Array<boolean> = []
+    const lock = (name: string) =>
+      lease.withLease(
+        name,
+        Effect.sync(() => Atomics.wait(cell, 0, 0, hadLock.push(lease.holds(name)) === 2 ? lease.duration + 500 : 110))
+      )
+    yield* Effect.forEach(["a", "b", "c", "d", "e", "f"], (name) => Effect.exit(lock(name)), atOnce)
+    assert.deepStrictEqual(hadLock, [true, true, true, true, true, true])
+  }).pipe(Effect.provide(Platform)), 60_000)
 
 it.live("no handler starts if the lock has expired during its break", () =>
   Effect.gen(function*() {
