@@ -59,7 +59,7 @@ const makeCache = <R>(
   })
 
 describe("with simulated nodes", () => {
-  /** What a lookup reads. Each node has its own SQLite, which provides only the transactions and the stores. */
+  /** The source of the lookups. Each node has its own SQLite, which provides only the transactions and the stores. */
   class Shop extends Context.Service<Shop, { price: number; lookups: number }>()(
     "@effect-gossip/add-ons/tests/cacheInTransactions.system.test/Shop"
   ) {}

@@ -1,4 +1,4 @@
-/** What the worker of `bursts.system.test.ts` and its caller share. */
+/** The definitions that the worker of `bursts.system.test.ts` shares with its caller. */
 import { Topic } from "@effect-gossip/core"
 import * as LeaseNode from "@effect-gossip/lease/LeaseNode"
 import { Schema } from "effect"
@@ -10,13 +10,13 @@ const payload = { millis: Schema.Int }
 
 export class Jobs extends RpcGroup.make(
   Rpc.make("Run", { payload }),
-  /** Calls one entity of this process so many times at once. */
+  /** Calls one entity of this process `count` times at once. */
   Rpc.make("CallLocally", { payload: { ...payload, count: Schema.Int } }),
-  /** Takes so many locks at once. */
+  /** Takes `count` locks at once. */
   Rpc.make("TakeLocks", { payload: { ...payload, count: Schema.Int } }),
-  /** Schedules so many jobs for the same time, until the worker ends. */
+  /** Schedules `count` jobs for the same time, until the worker ends. */
   Rpc.make("ScheduleJobs", { payload: { ...payload, count: Schema.Int } }),
-  /** Waits until so many handlers have run, and returns the most that have run in one turn of the event loop. */
+  /** Waits until `count` handlers have run, and returns the most that have run in one turn of the event loop. */
   Rpc.make("AwaitBurst", { payload: { count: Schema.Int }, success: Schema.Int })
 ) {}
 

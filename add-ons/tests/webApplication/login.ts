@@ -1,4 +1,4 @@
-/** What surrounds each request: its user, its headers for further calls, and its transaction. */
+/** The surroundings of each request: its user, its headers for further calls, and its transaction. */
 import { Data, Effect, Layer } from "effect"
 import { Headers } from "effect/http"
 import { RpcClient, RpcMiddleware } from "effect/rpc"

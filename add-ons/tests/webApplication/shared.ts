@@ -1,4 +1,4 @@
-/** What both nodes have: the shared data, its listeners, the cache and a live query. */
+/** The parts of both nodes: the shared data, its listeners, the cache and a live query. */
 import { Crdt, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { LocalNode } from "@effect-gossip/core/LocalNode"
 import { GossipPersistedCache, GossipPersistence, GossipRateLimiter } from "@effect-gossip/services"

@@ -32,7 +32,7 @@ interface EndedRequest {
   readonly transaction: SqlClient.SqlClient["transactionService"]
 }
 
-/** What a fiber had of a request that had ended. */
+/** The traces of an ended request that a fiber still had. */
 interface Remnant {
   readonly call: string
   readonly hasTransaction: boolean

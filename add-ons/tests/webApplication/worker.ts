@@ -1,4 +1,4 @@
-/** What only the worker runs: a server, a pool and the entities. */
+/** The parts that only the worker runs: a server, a pool and the entities. */
 import { DurableEntity, EntityStore } from "@effect-gossip/cluster"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Effect, Layer, Number, Ref, Schema, Stream } from "effect"

@@ -1,4 +1,4 @@
-/** The owners of what outlives a call: the cluster's layer for what callers share, and an entity's layer for its handlers. */
+/** The owners of long-lived parts: the cluster's layer for the parts that callers share, and an entity's layer for its handlers. */
 import { ownServices } from "@effect-gossip/core/AddOn"
 import type { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"

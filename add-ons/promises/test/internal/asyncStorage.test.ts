@@ -1,4 +1,4 @@
-/** What outlives a request does not keep its `AsyncLocalStorage`. */
+/** Work that outlives a request does not keep its `AsyncLocalStorage`. */
 import { createAdapter } from "@effect-gossip/promises/socket.io"
 import { simulate } from "@effect-gossip/promises/testing"
 import { AsyncLocalStorage } from "node:async_hooks"

@@ -1,4 +1,4 @@
-/** What the steps of a leave share about the membership. */
+/** The questions about the membership that the steps of a leave share. */
 import * as Effect from "effect/Effect"
 import type { Membership } from "../../../membership/Membership.ts"
 
